@@ -15,6 +15,18 @@ inputs:
   scenarios:
     description: Names of scenarios, separated by spaces (default, every scenario that the target file has enough information for)
     default: ""
+  suite:
+    description: A suite of scenarios, such as quick, in place of all that the target file has enough information for
+    default: ""
+  p99:
+    description: Fail if the p99 of a scenario's undisturbed requests is above this time, such as 250ms (idemstorm help guides/ci)
+    default: ""
+  max-errors:
+    description: Fail if more than this share of a scenario's undisturbed requests gets a 5xx, a 429 or no answer, such as 1%
+    default: ""
+  baseline:
+    description: Directory with the reports of an earlier job. The summary then shows the differences
+    default: ""
   explore:
     description: Also try every order of the SQL statements of two requests. Write false for a service that idemstorm does not start
     default: "true"
@@ -110,10 +122,19 @@ runs:
       run: |
         # run and explore cannot record, and ignore accepted findings. Chosen scenarios still get them.
         fields='record|accept'
-        if [ -n "$SCENARIOS" ]; then fields=record; fi
+        if [ -n "$SCENARIOS$FOR_RUN" ]; then fields=record; fi
         if [ -n "$SHARD" ] || LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($fields)[\"']? *:" > /dev/null; then TEST=true; fi
         echo "test=$TEST" >> "$GITHUB_OUTPUT"
-      env: {TARGET: "${{ inputs.target }}", TEST: "${{ inputs.test }}", SHARD: "${{ inputs.shard }}", SCENARIOS: "${{ inputs.scenarios }}"}
+        if [ "$TEST" = true ] && [ -n "$FOR_RUN" ]; then
+          echo "::error::suite, p99, max-errors and baseline apply to scenarios, but this job runs idemstorm test. Give them a job without test, shard and record."
+          exit 2
+        fi
+      env:
+        TARGET: ${{ inputs.target }}
+        TEST: ${{ inputs.test }}
+        SHARD: ${{ inputs.shard }}
+        SCENARIOS: ${{ inputs.scenarios }}
+        FOR_RUN: ${{ inputs.suite }}${{ inputs.p99 }}${{ inputs.max-errors }}${{ inputs.baseline }}
     - name: Test the service
       id: test
       if: ${{ steps.choose.outputs.test == 'true' }}
@@ -121,10 +142,23 @@ runs:
       run: idemstorm test "$TARGET" --out "$OUT" ${SHARD:+--shard "$SHARD"}
       env: {SHARD: "${{ inputs.shard }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Send duplicate requests
+      id: run
       if: ${{ steps.choose.outputs.test != 'true' }}
       shell: bash
-      run: idemstorm run $SCENARIOS "$TARGET" --out "$OUT"
-      env: {SCENARIOS: "${{ inputs.scenarios }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
+      run: |
+        flags=(--out "$OUT")
+        for flag in "$SUITE" "$P99" "$MAX_ERRORS" "$BASELINE"; do
+          if [ -n "${flag#*=}" ]; then flags+=("$flag"); fi
+        done
+        idemstorm run $SCENARIOS "$TARGET" "${flags[@]}"
+      env:
+        SCENARIOS: ${{ inputs.scenarios }}
+        TARGET: ${{ inputs.target }}
+        OUT: ${{ inputs.out }}
+        SUITE: --suite=${{ inputs.suite }}
+        P99: --p99=${{ inputs.p99 }}
+        MAX_ERRORS: --max-errors=${{ inputs.max-errors }}
+        BASELINE: --baseline=${{ inputs.baseline }}
     - name: Try every order of the SQL statements
       id: explore
       if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && steps.choose.outputs.test != 'true' }}

@@ -31,9 +31,11 @@ type Scenario struct {
 	Workload   workload.Spec    `yaml:"workload"`
 	Faults     []fault.Spec     `yaml:"faults"`
 	Settle     Settle           `yaml:"settle"`
-	MaxLate    time.Duration    `yaml:"max_late"`   // p99 of an open loop's lateness past which latencies are doubtful and latency limits inconclusive; default 50ms
+	MaxLate    time.Duration    `yaml:"max_late"`   // p99 of an open loop's lateness past which latencies are doubtful and no latency limit passes; default 50ms
 	Invariants []string         `yaml:"invariants"` // those that it claims to judge: too little data for one is inconclusive
 	Gates      []invariant.Gate `yaml:"gates"`
+
+	MaxErrors *float64 `yaml:"max_errors,omitempty"` // share of the undisturbed requests that may get a 5xx, a 429 or no answer: 0.01 is 1 %
 }
 
 // Version is the newest form of scenario files that this program reads.
@@ -65,6 +67,8 @@ func (s Scenario) Validate() error {
 		return fmt.Errorf("settle.every: %v is negative", s.Settle.Every)
 	case s.MaxLate < 0:
 		return fmt.Errorf("max_late: %v is negative", s.MaxLate)
+	case s.MaxErrors != nil && !(*s.MaxErrors >= 0 && *s.MaxErrors <= 1): // true for NaN too
+		return fmt.Errorf("max_errors: %g is not between 0 and 1; write 0.01 for 1 %%", *s.MaxErrors)
 	case len(s.Invariants) == 0:
 		return errors.New("invariants: none is named; a scenario says what it judges")
 	}

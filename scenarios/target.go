@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/workload"
 )
@@ -78,6 +80,7 @@ const soon = 40 * time.Millisecond
 // For adapts a scenario to a target. Where statements in a SQL database are slowed down, the ways to other stores become slow too, unless another fault strikes
 // them. Without a SQL database, an outage strikes the stores of the target file.
 func (s Scenario) For(t target.Target) Scenario {
+	s.Gates = s.gatesFor(t)
 	s = s.WithoutSweeps(func(f fault.Spec) bool { // it sees the writes to SQL databases and to Redis
 		return !t.UsesSQL() && (f.Target() == fault.Database || !t.UsesRedis())
 	})
@@ -130,6 +133,20 @@ func (s Scenario) For(t target.Target) Scenario {
 	}
 	s.Faults = faults
 	return s
+}
+
+// gatesFor lets each gate follow its endpoint in the mix. A target with one endpoint takes every name in a mix for it, so
+// "order fresh" becomes "target fresh".
+func (s Scenario) gatesFor(t target.Target) []invariant.Gate {
+	gates := slices.Clone(s.Gates)
+	for i, g := range gates {
+		name, answer, _ := strings.Cut(g.Group, " ")
+		inMix := slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool { return ph.Mix[name] > 0 })
+		if e, found := t.Endpoint(name); found && answer != "" && (inMix || name == contract.ServiceRoute) {
+			gates[i].Group = e.Name() + " " + answer
+		}
+	}
+	return gates
 }
 
 // redelivering lets the first outage last through the redeliveries of its messages. A client may come back after an
@@ -186,6 +203,11 @@ func (s Scenario) CheckTarget(t target.Target) error {
 	for _, f := range s.Faults {
 		if err := checkFaultNeeds(f, t); err != nil {
 			return err
+		}
+	}
+	for i, g := range s.Gates {
+		if err := g.CheckGroup(t.StatedContract()); err != nil {
+			return fmt.Errorf("gates[%d].%w", i, err)
 		}
 	}
 	stale := s.Subject.WithDefaults().StaleAfter

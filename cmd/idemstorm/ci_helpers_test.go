@@ -47,7 +47,7 @@ func readAction(t *testing.T) (a action) {
 	return a
 }
 
-var expression = regexp.MustCompile(`\$\{\{ inputs\.([a-z-]+) \}\}`)
+var expression = regexp.MustCompile(`\$\{\{ inputs\.([a-z0-9-]+) \}\}`)
 
 // fill replaces the inputs in a text by their defaults.
 func (a action) fill(t *testing.T, text string) string {

@@ -108,9 +108,14 @@ func readSide(dir string) (verdict.Side, error) {
 	if err != nil {
 		return verdict.Side{}, err
 	}
+	return sideOf(dir, run), nil
+}
+
+// sideOf adds the latencies in its directory to a run.
+func sideOf(dir string, run verdict.Run) verdict.Side {
 	s := verdict.Side{Name: dir, Run: run}
 	if set, err := stats.ReadLog(filepath.Join(dir, harness.FileLatency)); err == nil && harness.Intact(dir, run, harness.FileLatency) {
 		s.Latency = set
 	}
-	return s, nil
+	return s
 }

@@ -149,7 +149,8 @@ func TestABrokenScenarioIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"kind: path-refuse", "kind: path-refused"},
 		{"on: store", "on: shelf"},
 		{"for: 1s, ", ""},
-		{"quantile: 0.99", "quantile: 0.98"},
+		{"quantile: 0.99", "quantile: 99"},
+		{"name: mine", "name: mine\nmax_errors: 2"},
 		{"limit: 1s", "limit: 1s, kind: lateness2"},
 		{"name: mine", "name: mine\nversion: 2"},
 	})

@@ -25,6 +25,7 @@ type output struct {
 	dir      string
 	show     *progress.Progress
 	events   *eventLines // nil without --json
+	baseline *baseline   // nil without --baseline
 }
 
 // newOutput sends progress to stderr, and results to stdout.
@@ -109,6 +110,11 @@ func (o *output) finish(runs []verdict.Run) error {
 		entries = append(entries, reports.Entry{Dir: run.Scenario, Run: run})
 	}
 	err := reports.SaveIndex(o.dir, entries)
+	var compared reports.Baseline
+	if o.baseline != nil {
+		compared = o.baseline.compare(o.dir, runs)
+		err = errors.Join(err, compared.Save(o.dir, runs...))
+	}
 	if o.flags.junit != "" {
 		err = errors.Join(err, reports.SaveJUnit(o.flags.junit, runs...))
 	}
@@ -128,6 +134,9 @@ func (o *output) finish(runs []verdict.Run) error {
 	if o.flags.verbose && len(runs) > 1 {
 		fmt.Fprintln(o.stdout)
 		err = errors.Join(err, reports.WriteVerdictLines(o.stdout, o.terminal, runs...))
+	}
+	if o.baseline != nil {
+		err = errors.Join(err, compared.WriteText(o.stdout, o.terminal))
 	}
 	report := filepath.Join(o.dir, reports.IndexFile)
 	if len(runs) == 1 {

@@ -47,13 +47,13 @@ many orders of their statements, and makes each statement fail. Then it compares
 On Linux the service is sealed: it reaches none of your own stores and providers, and writes to a copy of your files.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or
-could not be reached; 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.
+could not be reached; 4 a limit on latency or errors was exceeded; 5 no violation found, but a check could not finish.
 
 For the guides and the reference, run: idemstorm help manual`,
 		Example: `  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
   idemstorm test --message '{"id": "1", "amount": 5}' --queue transfers -- node worker.js
   idemstorm test                                  # again, from the saved idemstorm.yaml
-  idemstorm run --suite quick                     # races and outages, against the bundled order server
+  idemstorm run --suite quick --p99 250ms         # races and outages, with a limit on latency
   idemstorm bench claim --target idemstorm.yaml   # p50 and p99 of your service`,
 		Version:       harness.Version(),
 		SilenceErrors: true,

@@ -35,7 +35,10 @@ type runFlags struct {
 	quiet, verbose, json, noCanary                                                bool
 	part                                                                          *verdict.Share // --share
 	pace                                                                          *scenarios.Pace
+	bundled                                                                       bool
+	baseline                                                                      string
 	targetFlags
+	gates gateFlags
 }
 
 func newRunCommand() *cobra.Command {
@@ -45,16 +48,21 @@ func newRunCommand() *cobra.Command {
 		Short: "Test a server under load and faults",
 		Long: `Run starts the server under test with a PostgreSQL database, runs scenarios against it, and checks the rows in the database afterwards.
 
-TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. Without a target file, the
-bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a YAML file. Without
-a SCENARIO, run uses every scenario that the target file has enough information for.
+TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. Without a target file, or
+with --bundled, the bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a
+YAML file. Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
+
+--p99 and --max-errors set limits for each scenario (idemstorm help guides/ci). They leave out the delays and errors that the scenario's faults
+cause. A scenario that has too few requests for a limit first sends more.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or could not be reached;
-4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,
+4 a limit on latency or errors was exceeded; 5 no violation found, but a check could not finish.`,
 		Example: `  idemstorm run my-service.yaml
   idemstorm run race storm my-service.yaml
   idemstorm run duplicate-key-race
   idemstorm run --suite quick --out runs/nightly --junit junit.xml
+  idemstorm run --suite quick --p99 250ms --max-errors 1% --baseline runs/main
+  idemstorm run --suite quick --bundled
   idemstorm run body-mismatch --variant no-body-hash
   idemstorm run my-scenario.yaml --dsn postgres://localhost/postgres --seed 7`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -63,6 +71,9 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.suite, "suite", "", "run all built-in scenarios of a suite: quick, race, crash, outage, luck, full, target (default: the named scenarios)")
+	flags.BoolVar(&f.bundled, "bundled", false, "test the bundled order server, even if there is an idemstorm.yaml")
+	flags.StringVar(&f.baseline, "baseline", "", "print the differences from the earlier runs in this directory, also in summary.md; they do not change the exit code (default: none)")
+	f.gates.add(cmd)
 	flags.StringVar(&f.variant, "variant", "", "run a broken variant of the bundled server, see idemstorm zoo list (default: the correct server)")
 	flags.StringVar(&f.strategy, "strategy", "", "how the bundled server reserves a key (default: set by the scenario): "+strings.Join(contract.StrategyNames(), ", "))
 	flags.StringVar(&f.dsn, "dsn", "", "use this PostgreSQL server, in a new database (default: a throwaway server)")
@@ -96,7 +107,10 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
-	if f.suite+f.variant+f.strategy == "" {
+	if f.bundled && f.file != "" {
+		return exitWith(verdict.ExitUsage, fmt.Errorf("--bundled: %s names another server; remove one of them", f.file))
+	}
+	if !f.asksForBundled() {
 		f.takeDefault()
 	}
 	if err := f.load(); err != nil {
@@ -112,6 +126,10 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	if err := f.checkShared(); err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
+	earlier, err := readBaseline(f.baseline, chosen)
+	if err != nil {
+		return exitWith(verdict.ExitUsage, err)
+	}
 	if f.seed == 0 {
 		f.seed = newSeed()
 	}
@@ -121,8 +139,9 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	}
 	defer tidy()
 	out := newOutput(stdout, f)
+	out.baseline = earlier
 	if f.file == "" {
-		announceBundled(stdout, f.variant+f.strategy != "", f.quiet || f.json)
+		announceBundled(stdout, f.asksForBundled(), f.quiet || f.json)
 	}
 	if !f.quiet && !f.json {
 		if hosts := f.target.LoadHosts(); len(hosts) > 0 {
@@ -141,6 +160,9 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	out.events.end(out.dir, err)
 	return errors.Join(err, out.events.err)
 }
+
+// asksForBundled reports whether a flag chooses the bundled server over idemstorm.yaml.
+func (f runFlags) asksForBundled() bool { return f.bundled || f.variant+f.strategy != "" }
 
 // runScenarios opens the database, runs the scenarios, and returns an error with the exit code of their verdicts.
 func (f runFlags) runScenarios(ctx context.Context, out *output, chosen []namedScenario) error {
@@ -185,6 +207,7 @@ func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *o
 			Scenario: c.Scenario, Ref: c.ref, Target: f.target, Variant: f.variant, Strategy: f.strategy, Replicas: f.replicas, Seed: f.seed,
 			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Pace: f.pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
+			Bundled: f.bundled, P99: f.gates.p99, MaxErrors: f.gates.maxErrors,
 		})
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)
@@ -237,7 +260,7 @@ func (f *runFlags) choose(args []string) (chosen []namedScenario, err error) {
 	if general {
 		suite, err = scenarios.General(f.target)
 	} else if f.suite != "" {
-		suite, err = scenarios.Suite(f.suite)
+		suite, err = scenarios.SuiteFor(f.suite, f.target)
 	}
 	if err != nil {
 		return nil, err
@@ -259,6 +282,9 @@ func (f *runFlags) choose(args []string) (chosen []namedScenario, err error) {
 		}
 		chosen = append(chosen, namedScenario{s, arg})
 	}
+	if len(chosen) == 0 && f.suite != "" && len(f.skipped) > 0 {
+		return nil, fmt.Errorf("no scenario of the suite %s fits %s; for %s, %s", f.suite, f.file, f.skipped[0].Scenario, f.skipped[0].Why)
+	}
 	if len(chosen) == 0 && !general {
 		return nil, errors.New("nothing to run: name a scenario (idemstorm scenarios list) or a suite (--suite quick)")
 	}
@@ -276,6 +302,8 @@ func (f runFlags) check(chosen []namedScenario) error {
 		return fmt.Errorf("--rate: %v is negative", f.arrivals)
 	case f.file == "" && len(f.owned) > 0:
 		return errors.New("--i-own-this-target: needs --target")
+	case f.baseline != "" && f.share != "":
+		return errors.New("--baseline: a share has no verdict to compare; remove it, and use idemstorm compare after idemstorm merge")
 	case f.rate < 0 || f.total < 0:
 		return errors.New("--max-rate, --max-total: neither can be negative")
 	case f.replicas != 0 && f.target.Running():

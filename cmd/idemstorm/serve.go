@@ -32,7 +32,7 @@ func newServeCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use: "serve", Short: "Run one replica of the bundled server", Args: cobra.NoArgs,
-		Long: `Serve runs one replica of the bundled server until SIGTERM.
+		Long: `Serve runs one replica of the bundled server until SIGTERM. A new database first needs "idemstorm migrate up" and "idemstorm seed".
 
 Environment: DATABASE_URL, IDEMPOTENCY_DATABASE_URL (default: the same), FLAG_IDEMPOTENCY_MIDDLEWARE (default true),
 MBT_NEW_ORDERS_DISABLED (default false), ADMIN_TOKEN (enables /admin/flags and /admin/clock), PAYMENT_PROVIDER_URL,
@@ -61,6 +61,11 @@ IDEMSTORM_REDIS_ADDR (host:port, for strategies and variants that use Redis).`,
 		cfg, err := f.complete(cfg)
 		if err != nil {
 			return exitWith(exitUsage, err)
+		}
+		if !f.disposable { // a test has set up its own database, and may hold or count every statement
+			if missing := missingSetup(cmd.Context(), cfg.DatabaseURL); missing != "" {
+				fmt.Fprintln(cmd.ErrOrStderr(), "idemstorm: warning: "+missing)
+			}
 		}
 		server, err := orderserver.New(cmd.Context(), cfg)
 		if err != nil {

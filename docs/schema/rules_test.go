@@ -87,7 +87,8 @@ var constraints = map[string]object{
 	"fault.Spec.Kind":               {"enum": kinds()},
 	"fault.Spec.Replica":            {"minimum": 0},
 	"fault.Spec.Share":              share,
-	"invariant.Gate.Quantile":       {"enum": []float64{0.5, 0.9, 0.99, 0.999}},
+	"invariant.Gate.Quantile":       {"exclusiveMinimum": 0, "exclusiveMaximum": 1},
+	"scenarios.Scenario.MaxErrors":  share,
 }
 
 // adjustments change the schemas of types that encode themselves.

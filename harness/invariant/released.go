@@ -46,8 +46,8 @@ func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
 	return internal.JudgeGates(gates, summaries)
 }
 
-// JudgeLatency sets the gates of a run that JudgeRun has judged. If requests left late, the service did not get the
-// planned load, so no gate passes or fails.
+// JudgeLatency sets the gates of a run that JudgeRun has judged, from its summaries alone. If requests left late, the
+// service did not get the planned load, so no gate passes or fails.
 func JudgeLatency(gates []Gate, run *verdict.Run) {
 	internal.JudgeLatency(gates, run)
 }

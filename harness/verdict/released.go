@@ -97,11 +97,11 @@ const (
 	ExitViolated     = internal.ExitViolated
 	ExitUsage        = internal.ExitUsage       // usage or configuration
 	ExitUnreachable  = internal.ExitUnreachable // target or database could not be reached or started
-	ExitGate         = internal.ExitGate        // a latency gate failed
+	ExitGate         = internal.ExitGate        // a gate failed
 	ExitInconclusive = internal.ExitInconclusive
 )
 
-// Exit is the most serious code of several verdicts, in the order violated, inconclusive, gate, held. Without a verdict it is inconclusive.
+// Exit is the most serious code of several verdicts, in the order violated, gate, inconclusive, held. Without a verdict it is inconclusive.
 func Exit(vs []Verdict) int {
 	return internal.Exit(vs)
 }
@@ -264,7 +264,7 @@ type FaultCounts = internal.FaultCounts
 // MaxViolations bounds the counterexamples kept for one invariant. Count counts all of them.
 const MaxViolations = internal.MaxViolations
 
-// Gate is one latency limit.
+// Gate is one limit: on a latency, or on the share of errors.
 type Gate = internal.Gate
 
 // Verdict is the judgement of one scenario run.

@@ -31,7 +31,7 @@ var pageFuncs = template.FuncMap{
 	"glyph":       func(s verdict.Status) string { return wording.Glyphs[s] },
 	"statusword":  func(s verdict.Status) string { return wording.StatusWords[s] },
 	"statusclass": func(s verdict.Status) string { return strings.ReplaceAll(s.String(), " ", "") },
-	"gatevalue":   model.GateValue, "gateinterval": model.GateInterval,
+	"gatevalue":   model.GateValue, "gateinterval": model.GateInterval, "gatelimit": model.GateLimit,
 	"duration": wording.Duration, "millis": wording.Millis, "count": wording.Count, "count64": func(n int) string { return wording.Count(int64(n)) },
 	"crashtext": model.CrashText, "leftbehind": model.LeftBehind, "capital": wording.Capitalize, "times": wording.CountOf, "started": model.FormatStartTime, "most": model.FormatMax,
 	"looked": model.CountText, "lastlines": wording.LastLines, "remark": model.FindingNote,

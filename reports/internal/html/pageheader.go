@@ -38,7 +38,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 		verdicts = append(verdicts, r.Verdict)
 	}
 	exit := verdict.Exit(verdicts)
-	s := pageHeader{Exit: exit, Word: wording.ExitWords[exit], Glyph: wording.ExitGlyphs[exit], Title: wording.Capitalize(wording.ExitMeanings[exit]), Mistakes: model.GroupByMistake(runs...)}
+	s := pageHeader{Exit: exit, Word: model.ExitWord(exit, verdicts...), Glyph: wording.ExitGlyphs[exit], Title: wording.Capitalize(model.ExitMeaning(exit, verdicts...)), Mistakes: model.GroupByMistake(runs...)}
 	s.Coverage = model.CoverageOfRuns(runs...)
 	s.Words = contract.WordsOf(len(runs) > 0 && runs[0].Consumer)
 	passed := 0

@@ -23,7 +23,7 @@ const mostMarkdown = 64<<10 - 400
 var summaryTemplate string
 
 var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
-	"duration": wording.Duration, "count": wording.Count, "looked": model.CountText, "remark": model.FindingNote, "q": model.QuantileText, "gatevalue": model.GateValue, "gateinterval": model.GateInterval, "most": model.FormatMax,
+	"duration": wording.Duration, "count": wording.Count, "looked": model.CountText, "remark": model.FindingNote, "q": model.QuantileText, "gatevalue": model.GateValue, "gateinterval": model.GateInterval, "gatelimit": model.GateLimit, "most": model.FormatMax,
 	"lastlines": wording.LastLines, "join": func(lines []string) string { return strings.Join(lines, "\n") },
 	"glyph":      func(s verdict.Status) string { return wording.Glyphs[s] },
 	"statusword": func(s verdict.Status) string { return wording.StatusWords[s] },
@@ -48,7 +48,18 @@ type markdownExample struct{ Invariant, Text string }
 
 // WriteMarkdown writes a summary for CI job pages: at most 64 KB. Verdicts come first, then what broke in each run, then
 // counterexamples, then tables; what does not fit is left out from the end, and the last line says so.
-func WriteMarkdown(w io.Writer, runs ...verdict.Run) error {
+func WriteMarkdown(w io.Writer, runs ...verdict.Run) error { return write(w, nil, runs) }
+
+// WriteWithBaseline is WriteMarkdown with the differences from a baseline below the verdicts.
+func WriteWithBaseline(w io.Writer, b model.Baseline, runs ...verdict.Run) error {
+	differences, err := render("baseline", model.NewBaselineTable(b))
+	if err != nil {
+		return fmt.Errorf("write summary: %w", err)
+	}
+	return write(w, differences, runs)
+}
+
+func write(w io.Writer, differences []byte, runs []verdict.Run) error {
 	sections := make([]markdownSection, len(runs))
 	for i, r := range model.EscapeRuns(runs) {
 		s := markdownSection{
@@ -67,7 +78,7 @@ func WriteMarkdown(w io.Writer, runs ...verdict.Run) error {
 	if len(sections) > 0 { // once for all runs
 		sections[len(sections)-1].Unjudged = model.NotJudged(model.EscapeRuns(runs)...)
 	}
-	text, err := fillMarkdown(sections)
+	text, err := fillMarkdown(sections, differences)
 	if err != nil {
 		return fmt.Errorf("write summary: %w", err)
 	}
@@ -76,11 +87,12 @@ func WriteMarkdown(w io.Writer, runs ...verdict.Run) error {
 }
 
 // fillMarkdown gives room first to all leads, then to the counterexamples of each run, then to its tables. The text stays in the order of the runs.
-func fillMarkdown(sections []markdownSection) ([]byte, error) {
+func fillMarkdown(sections []markdownSection, differences []byte) ([]byte, error) {
 	head, err := render("head", sections)
 	if err != nil {
 		return nil, err
 	}
+	head = append(head, differences...)
 	room := mostMarkdown - len(head)
 	if room < 0 {
 		whole := bytes.LastIndexByte(head[:mostMarkdown], '\n') + 1 // half a table row would spoil the page after it

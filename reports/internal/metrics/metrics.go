@@ -75,6 +75,9 @@ func (g runMetrics) Set(r verdict.Run) {
 	}
 	for _, gate := range r.Verdict.Gates {
 		status(g.gate, gate.Status, s, gate.Name)
+		if gate.Errors != nil {
+			continue // its figures are no seconds
+		}
 		g.gateLimit.WithLabelValues(s, gate.Name).Set(gate.Limit.Seconds())
 		if gate.Status != verdict.NotJudged && gate.Value > 0 {
 			g.gateValue.WithLabelValues(s, gate.Name).Set(gate.Value.Seconds())

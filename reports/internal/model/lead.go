@@ -39,7 +39,7 @@ func NewLead(run verdict.Run) Lead {
 	v := run.Verdict
 	exit := v.Exit()
 	l := Lead{
-		Exit: exit, Word: wording.ExitWords[exit], Glyph: wording.ExitGlyphs[exit], Meaning: wording.ExitMeanings[exit],
+		Exit: exit, Word: ExitWord(exit, v), Glyph: wording.ExitGlyphs[exit], Meaning: ExitMeaning(exit, v),
 		Sentence: v.Sentence(), Crashes: run.Crashes, Reproduce: run.Reproduce, Reasons: DoubtNotes(v),
 		Coverage: CoverageOfRuns(run),
 	}
@@ -57,7 +57,7 @@ func NewLead(run verdict.Run) Lead {
 	for _, g := range v.Gates {
 		switch g.Status {
 		case verdict.Violated:
-			l.Reasons = append(l.Reasons, "gate failed: "+GateSentence(g))
+			l.Reasons = append(l.Reasons, "gate failed: "+wording.Sentence("; ", GateSentence(g), g.Why))
 		case verdict.Inconclusive:
 			l.Reasons = append(l.Reasons, wording.Sentence(": ", "gate "+g.Name+" could not be judged", g.Why))
 		}
@@ -86,27 +86,6 @@ func DoubtNotes(v verdict.Verdict) []string {
 		out = append(out, "no invariant could be judged")
 	}
 	return out
-}
-
-// GateSentence is one gate's figures in words.
-func GateSentence(g verdict.Gate) string {
-	return g.Name + " is " + GateValue(g) + " (95 % interval " + GateInterval(g) + ", " +
-		wording.Plural(g.Samples, "sample", "samples") + "), the limit is " + wording.Duration(g.Limit)
-}
-
-// GateValue is a dash where the percentile is not known, which the value 0 means.
-func GateValue(g verdict.Gate) string {
-	if g.Value == 0 {
-		return wording.Dash
-	}
-	return wording.Duration(g.Value)
-}
-
-func GateInterval(g verdict.Gate) string {
-	if g.Low == 0 && g.High == 0 {
-		return wording.Dash
-	}
-	return wording.Duration(g.Low) + " to " + wording.Duration(g.High)
 }
 
 // SortFindings sorts findings for a table: violated, inconclusive, held, not judged; the order of the verdict within each.

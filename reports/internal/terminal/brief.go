@@ -25,7 +25,7 @@ func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
 			}
 		}
 	}
-	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, wording.ExitWords[exit])
+	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, model.ExitWord(exit, run.Verdict))
 	p.Line(p.styleText(exitStyle(exit), head) + wording.CutMiddle(details, max(p.Width-len([]rune(head)), 8)))
 	return p.write(w)
 }
@@ -56,14 +56,20 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 
 	open := false
 	for _, run := range runs {
+		glyph := wording.ExitGlyphs[verdict.ExitInconclusive]
+		if run.Verdict.Exit() == verdict.ExitGate {
+			glyph = wording.ExitGlyphs[verdict.ExitGate]
+		}
 		for _, why := range model.NewLead(run).Reasons {
 			if !open {
 				p.Line("")
 			}
 			open = true
-			p.paragraph(yellow, "? "+run.Scenario+": ", why)
+			p.paragraph(yellow, glyph+" "+run.Scenario+": ", why)
 		}
 	}
+
+	p.gatesOf(runs)
 
 	// An invariant has passed if it held in one run, and was neither violated nor left open in any.
 	var held, others []string
@@ -87,6 +93,30 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 	p.Coverage(runs)
 	return p.write(w)
+}
+
+// gatesOf prints the gates of several runs in one table.
+func (p *Printer) gatesOf(runs []verdict.Run) {
+	var rows [][]string
+	var styles []style
+	for _, run := range runs {
+		for _, g := range run.Verdict.Gates {
+			rows = append(rows, []string{wording.Glyphs[g.Status] + " " + run.Scenario, g.Name, model.GateValue(g), model.GateLimit(g), wording.Count(g.Samples)})
+			styles = append(styles, statusStyle(g.Status))
+		}
+	}
+	if len(rows) == 0 {
+		return
+	}
+	columns := []model.Column{
+		{Head: "scenario"},
+		{Head: "gate", Flexible: true},
+		{Head: "value", Right: true},
+		{Head: "limit", Right: true},
+		{Head: "samples", Right: true, Optional: true},
+	}
+	p.Line("")
+	p.table(0, columns, rows, styles)
 }
 
 // offer prints the declaration that a finding offers, if it has one.

@@ -271,7 +271,7 @@ func (p *Printer) gates(gs []verdict.Gate) {
 	var styles []style
 	for _, g := range gs {
 		rows = append(rows, []string{
-			wording.Glyphs[g.Status] + " " + wording.StatusWords[g.Status], g.Name, wording.Duration(g.Limit), model.GateValue(g), model.GateInterval(g), wording.Count(g.Samples),
+			wording.Glyphs[g.Status] + " " + wording.StatusWords[g.Status], g.Name, model.GateLimit(g), model.GateValue(g), model.GateInterval(g), wording.Count(g.Samples),
 		})
 		styles = append(styles, statusStyle(g.Status))
 	}

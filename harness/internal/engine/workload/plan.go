@@ -65,6 +65,7 @@ func Build(in Input) (*Plan, error) {
 	p := &Plan{in: in, phases: make([]phasePlan, len(in.Spec.Phases))}
 
 	// Each phase gets an equal part of the positions, so that one phase does not change another. The owners take turns.
+	// A lead-in gets none, so that the others keep theirs.
 	var positions []position
 	for i, more := 0, true; more; i++ {
 		more = false
@@ -77,8 +78,13 @@ func Build(in Input) (*Plan, error) {
 	}
 	sum := NewPlanHash()
 	var id, group int64
+	leadIns := in.Spec.leadIns()
+	parts := len(p.phases) - leadIns
 	for i, spec := range in.Spec.Phases {
-		part := positions[len(positions)*i/len(p.phases) : len(positions)*(i+1)/len(p.phases)]
+		var part []position
+		if n := i - leadIns; n >= 0 {
+			part = positions[len(positions)*n/parts : len(positions)*(n+1)/parts]
+		}
 		p.phases[i] = phasePlan{Phase: spec.complete(), first: id, group: group, positions: part}
 		b := p.builder(i)
 		err := b.run(func(o history.Operation) bool {

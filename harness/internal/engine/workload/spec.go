@@ -56,6 +56,8 @@ type Phase struct {
 	For      Duration `yaml:"for"`      // open loop: length; the count of operations follows
 	Bound    Duration `yaml:"bound"`    // the phase is stopped after this long whatever happens
 
+	LeadIn bool `yaml:"lead_in,omitempty"` // it runs before all faults: their times, and those of the other phases, count from its end
+
 	Keys       int            `yaml:"keys"`       // distinct keys; in an open loop the number of arrivals decides
 	Duplicates int            `yaml:"duplicates"` // operations a key
 	Hot        float64        `yaml:"hot"`        // share of operations that go to a few hot keys, 0 to 1
@@ -115,4 +117,12 @@ func (s Spec) WithLoad(length time.Duration, rate float64) Spec {
 		}
 	}
 	return s
+}
+
+// leadIns is the number of lead-in phases with which the workload begins.
+func (s Spec) leadIns() (n int) {
+	for n < len(s.Phases) && s.Phases[n].LeadIn {
+		n++
+	}
+	return n
 }

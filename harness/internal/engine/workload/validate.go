@@ -47,6 +47,9 @@ func (s Spec) Validate() error {
 		if err == nil && seen[ph.Name] {
 			err = fmt.Errorf("name: %q is already taken by another phase", ph.Name)
 		}
+		if err == nil && ph.LeadIn {
+			err = must(i < s.leadIns() && i < len(s.Phases)-1 && ph.At == 0, "lead_in: such a phase has no at, and stands before all other phases, of which there must be one")
+		}
 		if shape, _ := findShape(ph.Shape); err == nil && shape.follows {
 			err = must(seen[ph.Of], "of: %q is no phase before this one", ph.Of)
 		}

@@ -17,7 +17,7 @@ func (v *Verdict) Distrust(why string) {
 	v.DistrustGates(why)
 }
 
-// DistrustGates makes every latency gate inconclusive.
+// DistrustGates makes every gate inconclusive.
 func (v *Verdict) DistrustGates(why string) {
 	for i := range v.Gates {
 		v.Gates[i].Status, v.Gates[i].Why = Inconclusive, why

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -54,10 +55,21 @@ func (v Verdict) Open() []Question {
 	for _, g := range v.Gates {
 		switch g.Status {
 		case Violated:
-			add(TooSlow, "gate "+g.Name+" failed", g.Value.String()+", and the limit is "+g.Limit.String())
+			add(TooSlow, "gate "+g.Name+" failed", g.failure())
 		case Inconclusive:
 			add(Unfinished, "gate "+g.Name+" could not be judged", g.Why)
 		}
 	}
 	return all
+}
+
+// failure says by how much a gate has failed.
+func (g Gate) failure() string {
+	switch {
+	case g.Errors != nil:
+		return fmt.Sprintf("%d of %d requests, and the limit is %.6g %%", g.Errors.Count, g.Samples, 100*g.Errors.Limit)
+	case g.Value == 0:
+		return g.Why
+	}
+	return g.Value.String() + ", and the limit is " + g.Limit.String()
 }

@@ -13,11 +13,12 @@ const (
 	ExitViolated     = result.ExitFailed
 	ExitUsage        = 2                  // usage or configuration
 	ExitUnreachable  = 3                  // target or database could not be reached or started
-	ExitGate         = result.ExitTooSlow // a latency gate failed
+	ExitGate         = result.ExitTooSlow // a gate failed
 	ExitInconclusive = result.ExitInconclusive
 )
 
-// Exit is the exit code for v: a violation comes before inconclusive, and that before a failed gate, whose figures may be doubtful.
+// Exit is the exit code for v: a violation comes before a failed gate, and that before inconclusive. A service that is too
+// slow leaves other checks open, and CI may tolerate those. Only an interrupted or damaged run stays inconclusive.
 func (v Verdict) Exit() int {
 	o := result.Outcome{Coverage: result.Coverage{Partial: v.Interrupted || v.Partial || len(v.Doubts) > 0}}
 	for _, f := range v.Findings {
@@ -26,10 +27,14 @@ func (v Verdict) Exit() int {
 	for _, g := range v.Gates {
 		o.CountLimit(g.Name, g.Status)
 	}
-	return o.Exit()
+	code := o.Exit()
+	if code == ExitInconclusive && v.gates(Violated) > 0 && !v.Interrupted && !v.Partial {
+		return ExitGate
+	}
+	return code
 }
 
-// Exit is the most serious code of several verdicts, in the order violated, inconclusive, gate, held. Without a verdict it is inconclusive.
+// Exit is the most serious code of several verdicts, in the order violated, gate, inconclusive, held. Without a verdict it is inconclusive.
 func Exit(vs []Verdict) int {
 	if len(vs) == 0 {
 		return ExitInconclusive
@@ -37,6 +42,9 @@ func Exit(vs []Verdict) int {
 	var codes []int
 	for _, v := range vs {
 		codes = append(codes, v.Exit())
+	}
+	if slices.Contains(codes, ExitGate) && !slices.Contains(codes, ExitViolated) {
+		return ExitGate
 	}
 	return Worst(codes...)
 }
@@ -69,7 +77,11 @@ func (v Verdict) Sentence() string {
 		}
 		return fmt.Sprintf("%s: INCONCLUSIVE: no violation found, but not everything could be checked", v.Scenario)
 	case ExitGate:
-		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %d latency gate(s) failed", v.Scenario, judged, v.gates(Violated))
+		slow := v.gates(Violated) - v.failedErrorGates()
+		if slow == 0 {
+			return fmt.Sprintf("%s: TOO MANY ERRORS: all %d judged invariants passed, the limit on errors was exceeded", v.Scenario, judged)
+		}
+		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %d latency gate(s) failed", v.Scenario, judged, slow)
 	}
 	held := fmt.Sprintf("%s: PASSED: all %d judged invariants passed", v.Scenario, judged)
 	if v.Losses != nil {
@@ -96,6 +108,15 @@ func (v Verdict) count(s Status) (n int) {
 func (v Verdict) gates(s Status) (n int) {
 	for _, g := range v.Gates {
 		if g.Status == s {
+			n++
+		}
+	}
+	return n
+}
+
+func (v Verdict) failedErrorGates() (n int) {
+	for _, g := range v.Gates {
+		if g.Status == Violated && g.Errors != nil {
 			n++
 		}
 	}

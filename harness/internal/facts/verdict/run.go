@@ -44,7 +44,7 @@ type Run struct {
 	Processes  int             `json:"processes,omitempty"`     // how many the harness started and watched
 	Crashes    []Crash         `json:"crashes,omitempty"`       // of these processes, one entry for each that crashed
 	Doubts     []string        `json:"doubts,omitempty"`        // the load generator's own doubts, such as a phase that was cut short; the verdict's doubts include them
-	Late       []string        `json:"late,omitempty"`          // why the latencies are doubtful; latency limits are then inconclusive, invariants are not
+	Late       []string        `json:"late,omitempty"`          // why the latencies are doubtful; only the service's own time then decides a latency limit
 	Verdict    Verdict         `json:"verdict"`
 	Endpoints  []Endpoint      `json:"endpoints,omitempty"` // in the order of the plan
 	Files      []string        `json:"files"`               // names of the other files of the run

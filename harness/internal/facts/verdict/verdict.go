@@ -69,7 +69,7 @@ type FaultCounts struct {
 // MaxViolations bounds the counterexamples kept for one invariant. Count counts all of them.
 const MaxViolations = 5
 
-// Gate is one latency limit.
+// Gate is one limit: on a latency, or on the share of errors.
 type Gate struct {
 	Name    string        `json:"name"` // such as "order fresh response p99"
 	Status  Status        `json:"status"`
@@ -79,6 +79,13 @@ type Gate struct {
 	High    time.Duration `json:"high_ns"`
 	Samples int64         `json:"samples"`
 	Why     string        `json:"why,omitempty"`
+	Errors  *GateErrors   `json:"errors,omitempty"` // of a limit on errors, which has no times
+}
+
+// GateErrors are the figures of a limit on errors.
+type GateErrors struct {
+	Count int64   `json:"count"` // among the samples of the gate
+	Limit float64 `json:"limit"` // as a share: 0.01 is 1 %
 }
 
 // Verdict is the judgement of one scenario run.

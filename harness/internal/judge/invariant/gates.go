@@ -13,10 +13,11 @@ import (
 
 // Gate is a latency limit as a scenario file writes it.
 type Gate struct {
-	Group    string        `yaml:"group"`    // series, such as "order fresh" or "all"
+	Group    string        `yaml:"group"`    // all, undisturbed, or an endpoint and an answer, such as "order fresh"
 	Kind     stats.Kind    `yaml:"kind"`     // response or service; default response
-	Quantile float64       `yaml:"quantile"` // 0.5, 0.9, 0.99 or 0.999
+	Quantile float64       `yaml:"quantile"` // between 0 and 1: 0.95 for p95
 	Limit    time.Duration `yaml:"limit"`
+	Less     time.Duration `yaml:"less,omitempty"` // a delay that the scenario adds to each execution; it is taken off the times
 }
 
 // Validate refuses a gate that cannot be judged; the error begins with the field's name.
@@ -26,10 +27,12 @@ func (g Gate) Validate() error {
 		return errors.New("group: it is missing; name a latency series such as \"order fresh\"")
 	case g.Kind != "" && g.Kind != stats.Response && g.Kind != stats.Service:
 		return fmt.Errorf("kind: %q is neither response nor service", g.Kind)
-	case g.Quantile != 0.5 && g.Quantile != 0.9 && g.Quantile != 0.99 && g.Quantile != 0.999:
-		return fmt.Errorf("quantile: %g is none of 0.5, 0.9, 0.99, 0.999", g.Quantile)
+	case !(g.Quantile > 0 && g.Quantile < 1): // true for NaN too
+		return fmt.Errorf("quantile: %g is not between 0 and 1; write 0.95 for p95", g.Quantile)
 	case g.Limit <= 0:
 		return fmt.Errorf("limit: %v is no latency", g.Limit)
+	case g.Less < 0:
+		return fmt.Errorf("less: %v is negative", g.Less)
 	}
 	return nil
 }
@@ -40,7 +43,7 @@ func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
 	for _, g := range gates {
 		kind := cmp.Or(g.Kind, stats.Response)
 		var q stats.Quantile
-		v := verdict.Gate{Name: fmt.Sprintf("%s %s p%g", g.Group, kind, g.Quantile*100), Status: verdict.Inconclusive, Limit: g.Limit}
+		v := verdict.Gate{Name: fmt.Sprintf("%s %s p%.10g", g.Group, kind, g.Quantile*100), Status: verdict.Inconclusive, Limit: g.Limit}
 		for _, s := range summaries {
 			at := slices.IndexFunc(s.Quantiles, func(q stats.Quantile) bool { return q.Q == g.Quantile })
 			if s.Group == g.Group && s.Kind == kind && at >= 0 {
@@ -64,11 +67,43 @@ func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
 	return list
 }
 
-// JudgeLatency sets the gates of a run that JudgeRun has judged. If requests left late, the service did not get the
-// planned load, so no gate passes or fails.
+// JudgeLatency sets the gates of a run that JudgeRun has judged, from its summaries alone. If requests left late, the
+// service did not get the planned load, so no gate passes or fails. JudgeLimits reads the history, and can decide more.
 func JudgeLatency(gates []Gate, run *verdict.Run) {
 	run.Verdict.Gates = JudgeGates(gates, run.Latency)
 	if len(run.Late) > 0 {
 		run.Verdict.DistrustGates(run.Late[0])
+	}
+}
+
+// Gates are all limits of a scenario.
+type Gates struct {
+	Latency   []Gate
+	MaxErrors *float64      // share of the undisturbed attempts; nil has no limit
+	Recovery  time.Duration // how long a fault disturbs attempts after it has healed
+}
+
+// JudgeLimits sets the gates of a run that JudgeRun has judged. It reads the history again, unless there is no gate.
+func JudgeLimits(gates Gates, in Input, run *verdict.Run) {
+	run.Verdict.Gates = nil
+	if len(gates.Latency) == 0 && gates.MaxErrors == nil {
+		return
+	}
+	var tallies []*latencyTally
+	for _, g := range gates.Latency {
+		tallies = append(tallies, newLatencyTally(g))
+	}
+	var errs errorTally
+	for s := range gateSamples(in, gates.Recovery) {
+		for _, t := range tallies {
+			t.add(s)
+		}
+		errs.add(s)
+	}
+	for _, t := range tallies {
+		run.Verdict.Gates = append(run.Verdict.Gates, t.judge(run.Late))
+	}
+	if gates.MaxErrors != nil {
+		run.Verdict.Gates = append(run.Verdict.Gates, errs.judge(*gates.MaxErrors))
 	}
 }

@@ -92,7 +92,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		invariant.RaceErasure(&in)
 	}
 	invariant.JudgeRun(in, &run)
-	invariant.JudgeLatency(scenario.Gates, &run)
+	invariant.JudgeLimits(invariant.Gates{Latency: scenario.Gates, MaxErrors: scenario.MaxErrors, Recovery: scenario.Settle.Within}, in, &run)
 	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, faultsWithoutEffect(&run))
 
 	// A plan file that is complete may still be another plan than the one that was run.
@@ -109,8 +109,8 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 	}
 	v.Partial = v.Partial || len(damage.found) > 0
 	v.Doubts = append(slices.Clone(damage.found), v.Doubts...)
-	if len(run.Damage) > 0 {
-		v.DistrustGates(run.Damage[0]) // the latencies are in run.json
+	if len(damage.found) > 0 {
+		v.DistrustGates(damage.found[0])
 	}
 	if damage.changed != "" {
 		v.Distrust(damage.changed)

@@ -59,6 +59,7 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 		return verdict.Run{}, err
 	}
 	stages := []func(context.Context) error{
+		r.planForGates, // adds requests if the scenario has too few for a percentile
 		r.setUp,        // sends the requests that log in, or create what the operations need
 		r.buildPlan,    // fixes every operation before the first one is sent
 		r.readBefore,   // environment, balances, and what the servers hold
@@ -164,6 +165,10 @@ type Options struct {
 	Doubts   []string        // why the caller doubts the verdict; with any, it is never held
 	Progress Progress        // nil shows nothing
 
+	Bundled   bool          // the command that repeats the run must ask for the bundled server
+	P99       time.Duration // adds a gate on the service time of undisturbed requests, if not 0
+	MaxErrors *float64      // overrides the scenario's limit on errors; nil keeps it
+
 	lender *Lender // nil when shares are merged
 }
 
@@ -224,6 +229,7 @@ func (o Options) prepare() (Options, error) {
 		s.Subject.Replicas, o.Target.Start.Replicas = o.Replicas, o.Replicas
 	}
 	s.Workload = s.Workload.WithLoad(o.Duration, o.Rate)
+	o.addGates(s)
 	if o.Progress == nil {
 		o.Progress = noProgress{}
 	}
@@ -330,6 +336,10 @@ func (o Options) newFacts() verdict.Run {
 	if o.Rate != 0 {
 		command = append(command, "--rate", strconv.FormatFloat(o.Rate, 'g', -1, 64))
 	}
+	if o.Bundled {
+		command = append(command, "--bundled")
+	}
+	command = append(command, o.gateFlags()...)
 	return verdict.Run{
 		Schema: verdict.RunSchema, Tool: Version(), Scenario: o.Scenario.Name, Summary: o.Scenario.Summary, Seed: o.Seed, Share: o.Share,
 		Reproduce: cmp.Or(o.Again, strings.Join(command, " ")), Variant: o.Variant, Subject: subject, Target: o.Target.PathArgument(),
@@ -427,10 +437,11 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	striking, stopFaults := context.WithCancel(ctx)
 	defer stopFaults()
 	healed := make(chan struct{})
+	clock := newFaultClock(timeline, zero, r.Scenario.Workload.Phases, remote)
 	var faults error
 	go func() {
 		defer close(healed)
-		faults = timeline.Run(striking, zero, faultCounter{writer, &r.bed.Attached().Faults})
+		faults = clock.run(striking, faultCounter{writer, &r.bed.Attached().Faults})
 	}()
 	stopWatch, stopIndex := r.watchTransactions(ctx), service.IndexLogs(r.bed, zero)
 	stopTimer := (&service.CommitTimer{Database: r.bed.Inspector(), Zero: zero, Late: service.CommitLate, Note: writer.Note}).Run(ctx, healed)
@@ -449,7 +460,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if remote {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
-		config.Enter, config.Admit = timeline.Enter, timeline.Admit
+		config.Enter, config.Admit = clock.enter, timeline.Admit
 		sent, err = loadgen.Run(ctx, r.stoppingAtLimit(config, stop))
 	}
 	if err != nil {

@@ -1,0 +1,119 @@
+package invariant
+
+import (
+	"iter"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+)
+
+// gateSample is one attempt as the gates see it.
+type gateSample struct {
+	route             string
+	answer            contract.Answer
+	outcome           history.Outcome
+	response, service time.Duration
+	disturbed         bool // the harness may have delayed it, or made it fail
+	failed            bool // it got a 5xx, a 429 or no answer
+	timedOut          bool
+}
+
+// mayHaveRunHandler is false for the answers that a service gives from its record of the key, or before it has one.
+func (s gateSample) mayHaveRunHandler() bool {
+	switch s.answer {
+	case contract.AnswerFresh, contract.AnswerDone, contract.AnswerRejected, contract.AnswerFailed, contract.AnswerUnknown:
+		return true
+	}
+	return false
+}
+
+// gateSamples yields the attempts of the workload. Retries after the workload are no part of it. Damage ends the sequence
+// quietly: Judge has reported it.
+func gateSamples(in Input, recovery time.Duration) iter.Seq[gateSample] {
+	return func(yield func(gateSample) bool) {
+		type routes struct{ own, control string }
+		routesOf := map[int64]routes{}
+		for o, err := range in.Operations {
+			if err != nil {
+				break
+			}
+			routesOf[o.ID] = routes{o.Route, o.ControlRoute()}
+		}
+		disturbed := findDisturbances(in.Events, recovery)
+		answers := answerCache{contract: in.Contract}
+		for e, err := range in.Events {
+			if err != nil {
+				return
+			}
+			a := e.Attempt
+			if a == nil || a.Settle {
+				continue
+			}
+			s := gateSample{
+				route:     routesOf[a.Op].own,
+				outcome:   a.Outcome,
+				response:  time.Duration(a.DoneNS - a.IntendedNS),
+				service:   time.Duration(a.DoneNS - max(a.SentNS, a.LastByteNS)),
+				disturbed: disturbed.affect(a),
+				failed:    isServerError(a),
+				timedOut:  a.Cause == history.CauseTimeout,
+			}
+			if a.Outcome == history.Returned {
+				read := answers.read(received(routesOf[a.Op].control, a))
+				s.answer = read.Answer
+				s.failed = isUnexpectedError(read)
+			}
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+// isUnexpectedError reports whether an answer is a 5xx or a 429 that the contract does not give to a duplicate.
+func isUnexpectedError(read contract.Reading) bool {
+	switch read.Answer {
+	case contract.AnswerInFlight, contract.AnswerMismatch, contract.AnswerPreviousFailed, contract.AnswerStale:
+		return false
+	}
+	return read.Status >= http.StatusInternalServerError || read.Status == http.StatusTooManyRequests
+}
+
+// disturbances are the times in which the harness delays requests, or makes them fail.
+type disturbances []stall
+
+// findDisturbances lists the faults and the holds of a history. A fault disturbs all replicas, since they share their
+// stores. It lasts through the recovery: a pool finds a broken connection only when a request uses it.
+func findDisturbances(events iter.Seq2[history.Event, error], recovery time.Duration) (list disturbances) {
+	var faults faultTimeline
+	for e, err := range events {
+		switch {
+		case err != nil:
+		case e.Fault != nil:
+			faults.add(e.Fault)
+		case e.Held != nil && e.Held.Stall != "":
+			list = append(list, stall{e.Held.FromNS, e.Held.UntilNS + int64(recovery)})
+		case e.Held != nil:
+			list = append(list, stall{e.Held.FromNS, e.Held.UntilNS})
+		}
+	}
+	for _, w := range faults {
+		until := w.healed
+		if until != forever {
+			until += int64(recovery)
+		}
+		list = append(list, stall{w.struck, until})
+	}
+	return list
+}
+
+// affect reports whether an attempt was under way during a disturbance, or was itself broken off or slowed down by its client.
+func (d disturbances) affect(a *history.Attempt) bool {
+	if a.Cause == history.CauseGaveUp || a.Cause == history.CauseInterrupted || a.LastByteNS != 0 {
+		return true
+	}
+	return slices.ContainsFunc(d, func(s stall) bool { return a.DoneNS >= s.from && a.SentNS <= s.to })
+}

@@ -19,7 +19,7 @@ inputs:
     description: A suite of scenarios, such as quick, in place of all that the target file has enough information for
     default: ""
   p99:
-    description: Fail if the p99 of a scenario's undisturbed requests is above this time, such as 250ms (idemstorm help guides/ci)
+    description: Fail if the p99 of a scenario's undisturbed requests is above this time, such as 250ms (idemstorm help ci)
     default: ""
   max-errors:
     description: Fail if more than this share of a scenario's undisturbed requests gets a 5xx, a 429 or no answer, such as 1%

@@ -114,6 +114,30 @@ func TestTheActionPassesItsShardOn(t *testing.T) {
 	}
 }
 
+func TestTheActionPassesOnOnlyTheLimitsThatAreSet(t *testing.T) {
+	mocks := t.TempDir()
+	if err := os.WriteFile(filepath.Join(mocks, "idemstorm"), []byte("#!/bin/sh\necho $# \"$@\" >>\"$GITHUB_OUTPUT\""), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	got := actionStep(t, "run", "TARGET=a", "OUT=b", "PATH="+mocks,
+		"SUITE=--suite=quick", "P99=--p99=250ms", "MAX_ERRORS=--max-errors=", "BASELINE=--baseline=c d")
+	if want := "7 run a --out b --suite=quick --p99=250ms --baseline=c d"; got[0] != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestTheActionRefusesLimitsThatTestWouldIgnore(t *testing.T) {
+	steps := readAction(t).Runs.Steps
+	script := steps[slices.IndexFunc(steps, func(s step) bool { return s.ID == "choose" })].Run
+	r := runner{dir: t.TempDir(), env: os.Environ()}
+	for test, want := range map[string]int{"true": 2, "false": 0} {
+		code, _ := r.run(t, "echo accept: > a.yaml\n"+script, "TARGET=a.yaml", "TEST="+test, "FOR_RUN=250ms", "GITHUB_OUTPUT=handed")
+		if code != want {
+			t.Errorf("test: %s gives exit code %d, want %d", test, code, want)
+		}
+	}
+}
+
 func TestTheActionGivesTheJobItsGoBack(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {

@@ -52,7 +52,7 @@ TARGET.yaml describes your own server (idemstorm help target-file). A file named
 with --bundled, the bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a
 YAML file. Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
 
---p99 and --max-errors set limits for each scenario (idemstorm help guides/ci). They leave out the delays and errors that the scenario's faults
+--p99 and --max-errors set limits for each scenario (idemstorm help ci). They leave out the delays and errors that the scenario's faults
 cause. A scenario that has too few requests for a limit first sends more.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or could not be reached;

@@ -16,6 +16,8 @@ const (
 	groupLost   = "lost"        // the attempts without an answer
 )
 
+var generalGroups = []string{stats.All, Undisturbed, groupLost}
+
 // gateGroup is the group of a gate: a name such as "all", or a route and an answer.
 type gateGroup struct {
 	name   string
@@ -30,7 +32,7 @@ func parseGroup(name string) gateGroup {
 
 // SplitGroup returns the route and the answer of a group such as "order fresh". A group such as "all" has neither.
 func SplitGroup(name string) (route string, answer contract.Answer) {
-	if name == stats.All || name == Undisturbed || name == groupLost {
+	if slices.Contains(generalGroups, name) {
 		return "", contract.AnswerUnknown
 	}
 	route, word, _ := strings.Cut(name, " ")
@@ -68,7 +70,7 @@ func (g Gate) CheckGroup(c contract.Contract) error {
 	route, answer := SplitGroup(g.Group)
 	// An answer is unclear only by its body, so no rule of the contract names it.
 	knownAnswer := slices.Contains(answers, answer) || answer == contract.AnswerUnclear
-	if route == "" && answer == "" || slices.Contains(routes, route) && knownAnswer {
+	if slices.Contains(generalGroups, g.Group) || slices.Contains(routes, route) && knownAnswer {
 		return nil
 	}
 
@@ -76,7 +78,7 @@ func (g Gate) CheckGroup(c contract.Contract) error {
 	if !slices.Contains(routes, route) && len(routes) > 0 {
 		route = routes[0]
 	}
-	groups := []string{stats.All, Undisturbed, groupLost}
+	groups := slices.Clone(generalGroups)
 	for _, a := range answers {
 		groups = append(groups, route+" "+string(a))
 	}

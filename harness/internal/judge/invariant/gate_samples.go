@@ -30,17 +30,22 @@ func (s gateSample) mayHaveRunHandler() bool {
 	return false
 }
 
+// plannedRequest is what the gates need of an operation.
+type plannedRequest struct {
+	route, controlRoute string
+	irregular           bool // it provokes an error on purpose, such as with the key of another user; the invariants judge its answer
+}
+
 // gateSamples yields the attempts of the workload. Retries after the workload are no part of it. Damage ends the sequence
 // quietly: Judge has reported it.
 func gateSamples(in Input, recovery time.Duration) iter.Seq[gateSample] {
 	return func(yield func(gateSample) bool) {
-		type routes struct{ own, control string }
-		routesOf := map[int64]routes{}
+		planned := map[int64]plannedRequest{}
 		for o, err := range in.Operations {
 			if err != nil {
 				break
 			}
-			routesOf[o.ID] = routes{o.Route, o.ControlRoute()}
+			planned[o.ID] = plannedRequest{o.Route, o.ControlRoute(), o.Spelling != ""}
 		}
 		disturbed := findDisturbances(in.Events, recovery)
 		answers := answerCache{contract: in.Contract}
@@ -52,8 +57,9 @@ func gateSamples(in Input, recovery time.Duration) iter.Seq[gateSample] {
 			if a == nil || a.Settle {
 				continue
 			}
+			op := planned[a.Op]
 			s := gateSample{
-				route:     routesOf[a.Op].own,
+				route:     op.route,
 				outcome:   a.Outcome,
 				response:  time.Duration(a.DoneNS - a.IntendedNS),
 				service:   time.Duration(a.DoneNS - max(a.SentNS, a.LastByteNS)),
@@ -62,10 +68,11 @@ func gateSamples(in Input, recovery time.Duration) iter.Seq[gateSample] {
 				timedOut:  a.Cause == history.CauseTimeout,
 			}
 			if a.Outcome == history.Returned {
-				read := answers.read(received(routesOf[a.Op].control, a))
+				read := answers.read(received(op.controlRoute, a))
 				s.answer = read.Answer
 				s.failed = isUnexpectedError(read)
 			}
+			s.disturbed = s.disturbed || s.failed && op.irregular
 			if !yield(s) {
 				return
 			}

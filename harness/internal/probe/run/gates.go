@@ -17,8 +17,8 @@ func (o Options) addGates(s *scenarios.Scenario) {
 	gate := invariant.Gate{Group: invariant.Undisturbed, Kind: stats.Service, Quantile: 0.99, Limit: o.P99}
 	// A built-in scenario slows the handler down, so that retries meet their first request. In a user's file, the delay
 	// stands for the service's own work.
-	if o.Ref == s.Name && o.Target.Start.Options["handler_delay"] != nil {
-		gate.Less = s.Subject.HandlerDelay
+	if o.Ref == s.Name {
+		gate.Less = handlerDelay(*s, &o.Target)
 	}
 	if o.P99 != 0 {
 		others := slices.DeleteFunc(slices.Clone(s.Gates), func(g invariant.Gate) bool {

@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	leadInClients  = 4
-	mostLeadInKeys = 1_000_000
+	leadInClients     = 4
+	mostLeadInClients = 48
+	mostLeadInKeys    = 1_000_000
 
 	// A gate gets a multiple of the fewest samples that give an interval. With the fewest, the interval ends at the slowest
 	// request, so one outlier leaves the gate open. A slow service gets the smaller multiple, to save minutes.
@@ -45,7 +46,7 @@ func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace) (phase
 			wanted = leastSamples * needed
 		}
 		keys := int(min(math.Ceil(wanted-expected), mostLeadInKeys))
-		added := []workload.Phase{leadIn(unusedName(s, "measure"), endpoint.Name(), keys, g.Limit)}
+		added := []workload.Phase{leadIn(unusedName(s, "measure"), endpoint.Name(), keys, g.Limit+g.Less, handlerDelay(s, t))}
 		if answer == contract.AnswerReplay {
 			again := added[0]
 			again.Name, again.Shape, again.Of = unusedName(s, "measure-again"), "again", again.Name
@@ -67,15 +68,25 @@ func errorGateAsQuantile(limit *float64) []invariant.Gate {
 	return []invariant.Gate{{Group: invariant.Undisturbed, Quantile: 1 - max(share, 1.0/mostLeadInKeys), Limit: time.Second}}
 }
 
-// leadIn is a phase whose deadline and bound are long enough for a service that meets the limit.
-func leadIn(name, route string, keys int, limit time.Duration) workload.Phase {
+// handlerDelay is how long the scenario makes the service sleep in each execution; 0 if the service has no such option.
+func handlerDelay(s scenarios.Scenario, t *target.Target) time.Duration {
+	if t.Start.Options["handler_delay"] == nil {
+		return 0
+	}
+	return s.Subject.HandlerDelay
+}
+
+// leadIn is a phase whose deadline and bound are long enough for a service that meets the limit. A handler that sleeps
+// gets more clients: four would need six minutes for p99 at a delay of 2 s.
+func leadIn(name, route string, keys int, limit, delay time.Duration) workload.Phase {
+	clients := min(leadInClients+int(delay/(20*time.Millisecond)), mostLeadInClients)
 	limit = min(limit, time.Hour/2)
-	allRequests := time.Duration(keys/leadInClients+1) * limit
+	allRequests := time.Duration(keys/clients+1) * limit
 	return workload.Phase{
 		Name:     name,
 		Shape:    "traffic",
 		LeadIn:   true,
-		Clients:  leadInClients,
+		Clients:  clients,
 		Keys:     keys,
 		Mix:      map[string]int{route: 1},
 		Deadline: workload.Duration(max(2*limit, 10*time.Second)),

@@ -85,6 +85,18 @@ func TestOnlyTheDelayOfABuiltInScenarioIsTakenOffTheTimes(t *testing.T) {
 	}
 }
 
+func TestALeadInHasTimeForTheDelayOfItsScenario(t *testing.T) {
+	var server target.Target
+	server.Start.Options = map[string][]string{"handler_delay": {"--delay", "{{value}}"}}
+	s, shop := gatedScenario(t, "cleanup-race", Options{P99: time.Millisecond, Ref: "cleanup-race", Target: server})
+	shop.Start.Options = server.Start.Options
+	ph := leadIns(s, shop, scenarios.Pace{})[0]
+	asleep := time.Duration(ph.Keys/ph.Clients) * s.Subject.HandlerDelay
+	if asleep > time.Minute || ph.Bound.Std() < asleep+time.Minute {
+		t.Errorf("the handlers sleep for %v, and the bound is %v", asleep, ph.Bound)
+	}
+}
+
 type recordedFaults []history.Fault
 
 func (r *recordedFaults) Fault(f history.Fault) { *r = append(*r, f) }

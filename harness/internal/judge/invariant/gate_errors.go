@@ -1,12 +1,19 @@
 package invariant
 
-import "github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+import (
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+)
 
 // errorTally counts the undisturbed attempts, and the errors among them.
-type errorTally struct{ attempts, errors int64 }
+type errorTally struct {
+	delay            time.Duration // see Gates.Delay
+	attempts, errors int64
+}
 
 func (t *errorTally) add(s gateSample) {
-	if s.disturbed {
+	if s.disturbed || s.timedOutWithin(t.delay) {
 		return
 	}
 	t.attempts++

@@ -29,6 +29,9 @@ func newLatencyTally(g Gate) *latencyTally {
 // add counts an attempt if it belongs to the gate's group. An error never counts in the service's favour: a quick 503 is
 // left out, and a request that times out after the limit is a slow one.
 func (t *latencyTally) add(s gateSample) {
+	if s.timedOutWithin(t.gate.Less) {
+		return
+	}
 	if t.gate.Less > 0 && s.mayHaveRunHandler() {
 		s.response = max(s.response-t.gate.Less, time.Microsecond)
 		s.service = max(s.service-t.gate.Less, time.Microsecond)

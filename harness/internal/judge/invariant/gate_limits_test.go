@@ -77,6 +77,7 @@ func TestALatencyGateJudgesTheServiceAndNotTheHarness(t *testing.T) {
 		"slow in a hold":                    {flag, false, []traffic{quick, {n: 50, answer: fresh, at: 30_000, took: 1000}}, verdict.Held},
 		"an endpoint's group counts faults": {orders, false, []traffic{quick, {n: 50, answer: fresh, at: 9500, took: 1000}}, verdict.Violated},
 		"the scenario delays the handler":   {delayed, false, []traffic{{n: 500, answer: fresh, took: 800}}, verdict.Held},
+		"a deadline within that delay":      {delayed, false, []traffic{quick, {n: 50, answer: "lost", cause: history.CauseTimeout, took: 200}}, verdict.Held},
 		"a replay has no such delay":        {delayed, false, []traffic{{n: 500, answer: contract.AnswerReplay, took: 800}}, verdict.Violated},
 	} {
 		got := judgeTraffic(Gates{Latency: []Gate{c.gate}}, c.late, c.traffic)
@@ -93,19 +94,20 @@ func TestTheLimitOnErrorsLeavesOutThoseThatTheHarnessCauses(t *testing.T) {
 		errors  int64
 		want    verdict.Status
 	}{
-		"at the limit":       {traffic{n: 1, answer: contract.AnswerFailed}, 1, verdict.Held},
-		"500":                {traffic{n: 2, answer: contract.AnswerFailed}, 2, verdict.Violated},
-		"503":                {traffic{n: 2, answer: contract.AnswerStoreDown}, 2, verdict.Violated},
-		"time-outs":          {traffic{n: 2, answer: "lost", cause: history.CauseTimeout}, 2, verdict.Violated},
-		"no connection":      {traffic{n: 2, answer: "unsent", cause: history.CauseRefused}, 2, verdict.Violated},
-		"409":                {traffic{n: 50, answer: contract.AnswerInFlight}, 0, verdict.Held},
-		"422":                {traffic{n: 50, answer: contract.AnswerMismatch}, 0, verdict.Held},
-		"clients hang up":    {traffic{n: 50, answer: "lost", cause: history.CauseGaveUp}, 0, verdict.Held},
-		"in a fault":         {traffic{n: 50, answer: contract.AnswerStoreDown, at: 10_500}, 0, verdict.Held},
-		"in the recovery":    {traffic{n: 50, answer: contract.AnswerStoreDown, at: 15_000}, 0, verdict.Held},
-		"after the recovery": {traffic{n: 50, answer: contract.AnswerStoreDown, at: 17_000}, 50, verdict.Violated},
+		"at the limit":                           {traffic{n: 1, answer: contract.AnswerFailed}, 1, verdict.Held},
+		"500":                                    {traffic{n: 2, answer: contract.AnswerFailed}, 2, verdict.Violated},
+		"503":                                    {traffic{n: 2, answer: contract.AnswerStoreDown}, 2, verdict.Violated},
+		"time-outs":                              {traffic{n: 2, answer: "lost", cause: history.CauseTimeout, took: 5000}, 2, verdict.Violated},
+		"a deadline within the scenario's delay": {traffic{n: 2, answer: "lost", cause: history.CauseTimeout, took: 200}, 0, verdict.Held},
+		"no connection":                          {traffic{n: 2, answer: "unsent", cause: history.CauseRefused}, 2, verdict.Violated},
+		"409":                                    {traffic{n: 50, answer: contract.AnswerInFlight}, 0, verdict.Held},
+		"422":                                    {traffic{n: 50, answer: contract.AnswerMismatch}, 0, verdict.Held},
+		"clients hang up":                        {traffic{n: 50, answer: "lost", cause: history.CauseGaveUp}, 0, verdict.Held},
+		"in a fault":                             {traffic{n: 50, answer: contract.AnswerStoreDown, at: 10_500}, 0, verdict.Held},
+		"in the recovery":                        {traffic{n: 50, answer: contract.AnswerStoreDown, at: 15_000}, 0, verdict.Held},
+		"after the recovery":                     {traffic{n: 50, answer: contract.AnswerStoreDown, at: 17_000}, 50, verdict.Violated},
 	} {
-		got := judgeTraffic(Gates{MaxErrors: &limit}, false, []traffic{{n: 99, answer: contract.AnswerFresh}, c.traffic})
+		got := judgeTraffic(Gates{MaxErrors: &limit, Delay: time.Second}, false, []traffic{{n: 99, answer: contract.AnswerFresh}, c.traffic})
 		if got.Status != c.want || got.Errors.Count != c.errors {
 			t.Errorf("%s: %v with %d errors, want %v with %d", name, got.Status, got.Errors.Count, c.want, c.errors)
 		}

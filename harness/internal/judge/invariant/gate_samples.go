@@ -30,6 +30,9 @@ func (s gateSample) mayHaveRunHandler() bool {
 	return false
 }
 
+// timedOutWithin reports whether the client's deadline was shorter than a delay that the scenario itself adds.
+func (s gateSample) timedOutWithin(delay time.Duration) bool { return s.timedOut && s.service < delay }
+
 // plannedRequest is what the gates need of an operation.
 type plannedRequest struct {
 	route, controlRoute string

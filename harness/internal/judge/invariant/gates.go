@@ -81,6 +81,7 @@ type Gates struct {
 	Latency   []Gate
 	MaxErrors *float64      // share of the undisturbed attempts; nil has no limit
 	Recovery  time.Duration // how long a fault disturbs attempts after it has healed
+	Delay     time.Duration // that the scenario adds to each execution
 }
 
 // JudgeLimits sets the gates of a run that JudgeRun has judged. It reads the history again, unless there is no gate.
@@ -93,7 +94,7 @@ func JudgeLimits(gates Gates, in Input, run *verdict.Run) {
 	for _, g := range gates.Latency {
 		tallies = append(tallies, newLatencyTally(g))
 	}
-	var errs errorTally
+	errs := errorTally{delay: gates.Delay}
 	for s := range gateSamples(in, gates.Recovery) {
 		for _, t := range tallies {
 			t.add(s)

@@ -31,6 +31,11 @@ func (o Options) addGates(s *scenarios.Scenario) {
 	}
 }
 
+// gatesOf returns the limits that a scenario is judged by.
+func gatesOf(s scenarios.Scenario) invariant.Gates {
+	return invariant.Gates{Latency: s.Gates, MaxErrors: s.MaxErrors, Recovery: s.Settle.Within, Delay: s.Subject.HandlerDelay}
+}
+
 // gateFlags are the flags that add the same limits again.
 func (o Options) gateFlags() (flags []string) {
 	if o.P99 != 0 {

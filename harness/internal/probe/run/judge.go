@@ -92,7 +92,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		invariant.RaceErasure(&in)
 	}
 	invariant.JudgeRun(in, &run)
-	invariant.JudgeLimits(invariant.Gates{Latency: scenario.Gates, MaxErrors: scenario.MaxErrors, Recovery: scenario.Settle.Within}, in, &run)
+	invariant.JudgeLimits(gatesOf(scenario), in, &run)
 	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, faultsWithoutEffect(&run))
 
 	// A plan file that is complete may still be another plan than the one that was run.

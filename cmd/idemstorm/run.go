@@ -260,7 +260,7 @@ func (f *runFlags) choose(args []string) (chosen []namedScenario, err error) {
 	if general {
 		suite, err = scenarios.General(f.target)
 	} else if f.suite != "" {
-		suite, err = scenarios.SuiteFor(f.suite, f.target)
+		suite, err = suiteFor(f.suite, f.target)
 	}
 	if err != nil {
 		return nil, err

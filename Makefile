@@ -17,6 +17,8 @@ help:
 help-all: ## also list the targets that are seldom needed
 	@$(call list-targets,##+,12)
 
+COMPILING := echo "Compiling. The first time takes some minutes; make demo and make test then share the result."
+
 .PHONY: demo
 demo: $(BIN) ## run four scenarios, catch three broken services, and write reports
 	@bash cmd/scripts/need-postgres
@@ -24,7 +26,8 @@ demo: $(BIN) ## run four scenarios, catch three broken services, and write repor
 
 $(BIN): $(SOURCES)
 	@mkdir -p bin
-	$(GO) build -o $@ ./cmd/idemstorm
+	@$(COMPILING)
+	$(GO) build -ldflags='-s -w' -o $@ ./cmd/idemstorm
 
 .PHONY: build
 build: $(BIN) ## build bin/idemstorm
@@ -35,18 +38,25 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 # The first one runs every cases.yaml, with as many cases at a time as there are packages.
-SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/internal/live ./cmd/bench ./harness/internal/quick ./target/cases/services \
+SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/internal/live ./cmd/bench ./target/cases/services \
   ./target/published/examples ./target/samples/api ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
 TEST = $(GO) test -vet=off -timeout 3h
 
-# The tests of quick take longest and often wait, so the other packages run beside them.
-UNTAGGED = $(TEST) -p $(PACKAGES) ./harness/internal/quick ./...
+# The tests of this package run whole stages. make test takes the rows of its table that use new keys, and make test-all takes all.
+QUICK := ./harness/internal/quick
+
+# These tests type-check the whole module, as a linter does.
+GUARD_OF_NAMES := ./cmd/internal/apiguard
+GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyPackageRerunDecidesThatAStageRunsAgain
+
+# Removes packages from a list of import paths.
+without = grep -vxFf <($(GO) list $(1))
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
-test test-all check mistakes consumers: export GOGC ?= 400
+$(BIN) test test-all check mistakes consumers: export GOGC ?= 400
 
 test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
 
@@ -56,9 +66,20 @@ TAGS := smoke,live,mongo,bars,large
 .PHONY: test
 test: ## the main jobs on PostgreSQL, and the tests that need only Go
 	@bash cmd/scripts/need-postgres
-	$(TEST) -tags smoke -count 1 -v ./cmd/idemstorm/smoke
-	$(UNTAGGED)
+	@$(COMPILING)
+	@$(GO) build ./cmd/idemstorm/...
+	@$(MAKE) --no-print-directory -j3 smoke rows unit
 	@echo "Passed. The linters, and the tests with other servers and languages, take up to an hour: make test-all"
+
+.PHONY: smoke rows unit
+smoke:
+	$(TEST) -tags smoke -count 1 -parallel 3 -v ./cmd/idemstorm/smoke
+
+rows:
+	$(TEST) -run '^TestVerdicts$$/./^row$$/^new-key$$' $(QUICK)
+
+unit:
+	$(TEST) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES)))
 
 .PHONY: test-all
 test-all: vet ## lint, and all other tests of CI; installs missing servers
@@ -67,6 +88,7 @@ test-all: vet ## lint, and all other tests of CI; installs missing servers
 	@bash cmd/scripts/need-frameworks
 	@bash cmd/scripts/need-axe
 	@rm -f $(NOT_RUN)
+	@$(MAKE) --no-print-directory -j2 stages guards
 	@$(MAKE) --no-print-directory -j2 live-tests alongside
 	@$(MAKE) --no-print-directory not-run
 
@@ -80,6 +102,10 @@ missing = if [ -n "$${CI:-}" ]; then echo "CI must test $(1): install it, or mic
 not-run:
 	@if [ -s $(NOT_RUN) ]; then echo "NOT RUN: the tests with $$(xargs < $(NOT_RUN) | sed 's/ / and /g'). Install micromamba to run them."; fi
 
+.PHONY: stages
+stages: ### the whole stages of idemstorm test, on a shop in memory; part of make test-all
+	$(TEST) -tags live $(QUICK)
+
 # Runs the packages that have more test files with the tag than without it. make test covers the others, and the untagged tests of these.
 test-files = $(GO) list $(1) -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
 
@@ -88,7 +114,7 @@ TIMES := bin/test-times
 .PHONY: live-tests
 live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
-	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1); \
+	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1 | $(call without,$(QUICK))); \
 	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
 	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
@@ -124,8 +150,8 @@ stores: ### a few tests with the oldest and the newest version of each store. Ot
 	@GO="$(GO)" bash cmd/scripts/stores $(STORES)
 
 .PHONY: check
-check: lint ## for every change: lint, and the tests that need only Go
-	$(UNTAGGED)
+check: lint ## for every change: lint, and the quick tests that need only Go
+	@$(MAKE) --no-print-directory -j2 rows unit
 
 .PHONY: race
 race: ### every test under the race detector
@@ -271,7 +297,12 @@ analyses: $(BIN) ### for a nightly job: run what target/published/races/README.m
 	@$(if $(PAGE),:,$(MAKE) --no-print-directory races)
 
 .PHONY: lint
-lint: vet staticcheck ## gofumpt, vet, staticcheck
+lint: vet staticcheck guards ## gofumpt, vet, staticcheck, and the guards of released names and of the architecture
+
+.PHONY: guards
+guards:
+	$(TEST) $(GUARD_OF_NAMES)
+	$(TEST) -run '^($(GUARDS_OF_OWNERS))$$' ./harness/internal/engine/operation
 
 .PHONY: vet
 vet:

@@ -1,96 +1,36 @@
 //go:build smoke
 
-// These tests run the main jobs as a user does. They need Go and PostgreSQL, and pass with and without the seal.
 package smoke_test
 
 import (
-	"errors"
+	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"runtime"
 	"testing"
-
-	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
-)
-
-const (
-	service  = "../../../target/samples/frameworks/net-http"
-	curlLine = `curl localhost/payments -H Idempotency-Key:1 --json '{"cents": 500}'`
 )
 
 func TestACurlLineFindsARace(t *testing.T) {
-	dir := project(t, "mutex")
-	expect(t, dir, test("--curl", curlLine), 1, `✗ POST /payments: two at once`, `Data +payments \d+ and \d+`)
+	t.Parallel()
+	dir := project(t)
+	expect(t, dir, test("mutex", "--curl", curlLine), 1, `✗ POST /payments: two at once`, `Data +payments \d+ and \d+`)
 	expect(t, dir, []string{"check", "out"}, 1, `✗ One operation was saved 2 times in payments`)
 }
 
-func TestACurlLinePassesACorrectService(t *testing.T) {
-	expect(t, project(t, ""), test("--curl", curlLine), 0, `✓ POST /payments`)
-}
-
-func TestARecordingFindsARace(t *testing.T) {
-	dir := project(t, "mutex")
-	if err := testbinary.BuildService("testdata/client", filepath.Join(dir, "client")); err != nil {
-		t.Fatal(err)
+func TestAScenarioPassesTheBundledServerAndWritesItsReport(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	expect(t, dir, []string{"run", "race", "--seed", "1", "--out", "out"}, 0, `✓ race +passed`, `Passed: at-most-once`)
+	page, err := os.ReadFile(filepath.Join(dir, "out", "race", "report.html"))
+	if err != nil || !bytes.Contains(page, []byte("PASSED")) {
+		t.Errorf("the report does not say that the run has passed: %v", err)
 	}
-	expect(t, dir, test("--record", "./client"), 1, `✗ POST /payments:? +two at once`)
-}
-
-func TestAScenarioPassesTheBundledServer(t *testing.T) {
-	expect(t, t.TempDir(), []string{"run", "race", "--seed", "1"}, 0, `✓ race +passed`, `Passed: at-most-once`)
 }
 
 func TestABenchmarkMeasuresAClaim(t *testing.T) {
+	t.Parallel()
 	args := []string{
 		"bench", "claim", "--strategies", "insert-first", "--clients", "2", "--duplicates", "2",
 		"--runs", "2", "--duration", "500ms", "--warm-up", "100ms", "--sync-commit", "off",
 	}
 	expect(t, t.TempDir(), args, 0, `insert-first +[1-9]`, `unprotected +[1-9]`)
-}
-
-// project returns a folder with the payment service and its schema.
-func project(t *testing.T, bug string) (dir string) {
-	t.Helper()
-	t.Setenv("BUG", bug)
-	dir = t.TempDir()
-	schema, err := os.ReadFile(filepath.Join(service, "schema.sql"))
-	err = errors.Join(err,
-		os.WriteFile(filepath.Join(dir, "schema.sql"), schema, 0o644),
-		testbinary.BuildService(service, filepath.Join(dir, "payments")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir
-}
-
-// test returns the arguments for the default test of a project.
-func test(flag, value string) []string {
-	args := []string{"test", flag, value, "--schema", "schema.sql", "--out", "out"}
-	if runtime.GOOS != "linux" { // a user agrees at the terminal there
-		args = append(args, "--unguarded")
-	}
-	return append(args, "--", "./payments")
-}
-
-// expect runs idemstorm in a folder, and checks its exit code and its output.
-func expect(t *testing.T, dir string, args []string, exit int, patterns ...string) {
-	t.Helper()
-	idemstorm, err := testbinary.Build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.CommandContext(t.Context(), idemstorm, args...)
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), "NO_COLOR=1")
-	shown, err := cmd.CombinedOutput()
-	if cmd.ProcessState.ExitCode() != exit {
-		t.Fatalf("idemstorm %q: %v, want exit code %d\n%s", args, err, exit, shown)
-	}
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).Match(shown) {
-			t.Errorf("idemstorm %q does not show %q\n%s", args, pattern, shown)
-		}
-	}
 }

@@ -241,14 +241,12 @@ func TestTheDocumentedCIOfGitLab(t *testing.T) {
 	r.has(t, gitlab.Artifacts.Paths[0]+"report.html")
 }
 
-// passed says whether a right service held. A machine that is busy with other tests may leave a run in doubt, as it says by its exit code; that
-// the service is accused of nothing holds on any.
-func passed(t *testing.T, code int) bool {
+// passed fails unless a correct service has passed. An inconclusive run has not.
+func passed(t *testing.T, code int) {
 	t.Helper()
-	if code != verdict.ExitHeld && code != verdict.ExitInconclusive {
+	if code != verdict.ExitHeld {
 		t.Errorf("exit code %d", code)
 	}
-	return code == verdict.ExitHeld
 }
 
 // consumer is the go.mod of a module that requires this one.

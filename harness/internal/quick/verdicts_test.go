@@ -16,9 +16,6 @@ import (
 
 var rowsAtOnce = flag.Int("rows", 8, "how many rows of the table of verdicts run at a time")
 
-// wrongToday lists the rows that get a wrong verdict, with that verdict. Remove a row when it is right; never add one.
-var wrongToday = map[string]string{}
-
 // mistakes has a broken handler for each stage, with the check that names its mistake, and the correct handler that
 // must pass the same stage.
 var mistakes = []struct{ stage, check, broken, correct string }{
@@ -150,12 +147,7 @@ func (r row) run(t *testing.T) {
 		}
 	}
 	t.Logf("%s: %s (%s)", r.name(), now, strings.Join(took, ", "))
-	switch known, listed := wrongToday[r.name()]; {
-	case listed && now == r.right():
-		t.Error("the row is right now; remove it from wrongToday")
-	case listed && now != known:
-		t.Errorf("got %q, want %q; wrongToday has %q\n%s", now, r.right(), known, got.summary)
-	case !listed && now != r.right():
+	if now != r.right() {
 		t.Errorf("got %q, want %q\n%s", now, r.right(), got.summary)
 	}
 }
@@ -177,13 +169,4 @@ func runTable(t *testing.T, rows []row) {
 		})
 	}
 	_ = running.Wait() // the subtests report
-}
-
-func TestEachWrongRowIsInTheTable(t *testing.T) {
-	all := table(byRow, byCall, byJob, byLateRow)
-	for name := range wrongToday {
-		if !slices.ContainsFunc(all, func(r row) bool { return r.name() == name }) {
-			t.Errorf("wrongToday has %s, and the table does not", name)
-		}
-	}
 }

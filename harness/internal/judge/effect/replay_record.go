@@ -74,9 +74,9 @@ func (m *Model) repeatsKind(table string) bool {
 
 // recordsWork reports whether each execution commits a row of a table together with its work, and names that work in it.
 func (m *Model) recordsWork(table string) bool {
-	isWork := func(c Change) bool {
-		return !slices.ContainsFunc(m.repetitions, func(w *measured) bool { return w.count(c.TableName()) > 0 })
-	}
+	_, repetitions := m.facts.singleRequests()
+	repeated := countChanges(repetitions...)
+	isWork := func(c Change) bool { return repeated[c.TableName()] == 0 }
 	isApart := func(w *measured) bool { return !w.commitsWith(table, isWork) }
 	return !slices.ContainsFunc(m.fresh, isApart) && m.namesOperation(table)
 }

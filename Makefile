@@ -170,7 +170,7 @@ soak: $(BIN) ### run right servers for a stated time, none may be accused: make 
 	$(BIN) soak --for $(FOR)
 
 .PHONY: verdicts
-verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants
+verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants earned
 verdicts: ## before a release: all correct and broken example services. Some of them: make verdicts SETS='jobs api'
 	@bash cmd/scripts/verdicts $(SETS)
 

@@ -67,7 +67,7 @@ TAGS := smoke,live,mongo,bars,large
 test: ## the main jobs on PostgreSQL, and the tests that need only Go
 	@bash cmd/scripts/need-postgres
 	@$(COMPILING)
-	@$(GO) build ./cmd/idemstorm/...
+	@$(GO) list -export ./cmd/idemstorm > /dev/null # compiles once what the three commands below share
 	@$(MAKE) --no-print-directory -j3 smoke rows unit
 	@echo "Passed. The linters, and the tests with other servers and languages, take up to an hour: make test-all"
 

@@ -13,6 +13,9 @@ import (
 
 // This file words the questions, and lists their answers. The table chooses among them.
 
+// RecordsAttempt says when not_compared may name one kind of row.
+const RecordsAttempt = "this kind of row only records the attempt"
+
 // Declare is the line that names the place of a difference in a list.
 func Declare(d effect.Difference, when, field string) result.Fix {
 	return result.Fix{If: when, Field: field, Value: d.Declaration(), List: true}
@@ -48,7 +51,7 @@ func askWhat(c Case, q *result.Question) {
 	case c.Store == effect.Calls:
 		q.Fixes = append(q.Fixes, c.ignore("the call may be repeated")...)
 	case c.KindIn != "":
-		q.Fixes = append(q.Fixes, c.ignore("this kind of row only records the attempt")...)
+		q.Fixes = append(q.Fixes, c.ignore(RecordsAttempt)...)
 	default:
 		q.Fixes = append(q.Fixes, c.ignore("it only counts or logs")...)
 	}

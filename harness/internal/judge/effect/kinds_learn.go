@@ -15,13 +15,14 @@ import (
 func learnKinds(f Facts) rowKinds {
 	kinds := rowKinds{}
 	executions, repetitions := f.singleRequests()
-	leavesOutWork := len(executions) > 0 && !containsKeys(countChanges(repetitions...), countChanges(executions[0]))
+	repeated := countChanges(repetitions...)
+	leavesOutWork := len(executions) >= leastFresh && !containsKeys(repeated, countChanges(executions[0]))
 	for _, table := range tablesWithNewRows(slices.Concat(executions, repetitions)) {
 		if f.Declared.ignores(Place{Table: table}) {
 			continue
 		}
 		column := f.Declared.kindsOf(table)
-		if leavesOutWork && f.mayHoldKinds(table) {
+		if leavesOutWork && repeated[table] > 0 && f.mayHoldKinds(table) {
 			column = column.learn(insertedInto(table, executions), insertedInto(table, repetitions))
 		}
 		if column.declared || column.work != nil {
@@ -66,7 +67,7 @@ func (f Facts) mayHoldKinds(table string) bool {
 	d := f.Declared
 	executions, repetitions := f.singleRequests()
 	hasOwnRules := slices.Contains(d.Elsewhere, table) && !slices.Contains(d.Counted, table)
-	if d.Guess || hasOwnRules || len(executions) < leastFresh || countChanges(repetitions...)[table] == 0 {
+	if d.Guess || hasOwnRules {
 		return false
 	}
 	if slices.ContainsFunc(slices.Concat(executions, repetitions), func(w *Window) bool { return w.edits(table) }) {

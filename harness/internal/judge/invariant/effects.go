@@ -112,7 +112,7 @@ func effectViolation(d effect.Difference) violation {
 	case d.Destination() != "":
 		v.Offer = decide.AllowMessages(d)
 	case d.KindIn != "" && !d.Usual && !d.Carries: // once names its table
-		v.Offer = decide.Declare(d, "this kind of row only records the attempt", "not_compared")
+		v.Offer = decide.Declare(d, decide.RecordsAttempt, "not_compared")
 	case d.Table == "", d.Main, d.SameKind, d.During == effect.Refusal && d.Store == effect.Calls:
 	case d.Store == effect.Calls && d.Undeclared:
 		v.Offer = decide.Declare(d, "this call only reads or reports", "not_compared")

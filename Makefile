@@ -61,7 +61,7 @@ $(BIN) test test-all check mistakes consumers: export GOGC ?= 400
 test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
 
 # Every build tag of the tests. The linters read the files of all.
-TAGS := smoke,live,mongo,bars,large
+TAGS := smoke,live,mongo,bars,large,sweep
 
 .PHONY: test
 test: ## the main jobs on PostgreSQL, and the tests that need only Go
@@ -106,15 +106,17 @@ not-run:
 stages: ### the whole stages of idemstorm test, on a shop in memory; part of make test-all
 	$(TEST) -tags live $(QUICK)
 
-# Runs the packages that have more test files with the tag than without it. make test covers the others, and the untagged tests of these.
-test-files = $(GO) list $(1) -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+# Lists the packages that have more test files with the first tags than with the second.
+packages-with = $$($(call test-files,$(1)) | grep -vxFf <($(call test-files,$(2))) | cut -d ' ' -f 1)
+test-files = $(GO) list -tags '$(1)' -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+comma := ,
 
 TIMES := bin/test-times
 
 .PHONY: live-tests
 live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
-	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1 | $(call without,$(QUICK))); \
+	@live=$$(echo "$(call packages-with,live,)" | $(call without,$(QUICK))); \
 	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
 	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
@@ -170,15 +172,16 @@ soak: $(BIN) ### run right servers for a stated time, none may be accused: make 
 	$(BIN) soak --for $(FOR)
 
 .PHONY: verdicts
-verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants earned
+verdicts: SETS = mistakes zoo consumers sweeps $(CASE_SETS)
 verdicts: ## before a release: all correct and broken example services. Some of them: make verdicts SETS='jobs api'
 	@bash cmd/scripts/verdicts $(SETS)
 
 # The sets that the files cases.yaml name. Each is a target too.
-CASE_SETS := api checkouts earned examples jobs mutants rewinds
+CASE_SETS := api checkouts earned examples jobs mutants rewinds rules
 NEEDS.checkouts := python-stripe
 NEEDS.jobs := rabbitmq sidekiq celery
 NEEDS.mutants := rabbitmq
+NEEDS.rules := rabbitmq nats-server
 NEEDS.suite := rabbitmq nats-server
 
 AT_ONCE = $(shell getconf _NPROCESSORS_ONLN)
@@ -188,7 +191,7 @@ cases: SET = suite
 cases: ## one set of the files cases.yaml, or a part of it: make cases SET=mutants ONLY=wallet
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis $(NEEDS.$(SET))
-	@$(if $(filter suite,$(SET)),bash cmd/scripts/need-frameworks)
+	@$(if $(filter suite rules,$(SET)),bash cmd/scripts/need-frameworks)
 	$(TEST) -tags live -count 1 -v -run '^TestCases$$' ./target/internal/cases \
 	  -set $(SET) -only '$(ONLY)' -at-once $(AT_ONCE) $(if $(KEEP),-keep "$(abspath $(KEEP))")
 
@@ -198,6 +201,13 @@ $(filter-out examples,$(CASE_SETS)):
 examples: ### test the published libraries of target/published/examples/README.md, also those that take long to install
 	$(TEST) -tags live,large -count 1 ./target/published/examples
 	@$(MAKE) --no-print-directory cases SET=$@
+
+.PHONY: sweeps
+sweeps: ### the whole tests in Go that CI leaves out: sweeps over frameworks, libraries and variants
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium
+	@bash cmd/scripts/need-frameworks
+	$(TEST) -tags live,sweep -count 1 -p 2 -parallel 2 -run '^TestSweep' $(call packages-with,live$(comma)sweep,live)
 
 .PHONY: zoo
 zoo: $(BIN) ### run every broken variant, and every mistake of target/cases/services, against the scenario that must catch it

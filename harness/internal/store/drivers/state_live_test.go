@@ -103,6 +103,25 @@ func TestPostgreSQLSavesWhatItsTriggersDoNotShow(t *testing.T) {
 	}
 }
 
+// Many test suites make their tables anew for each file.
+func TestPostgreSQLLoadsAStateWhoseTablesWereMadeAnew(t *testing.T) {
+	t.Parallel()
+	const tables = "DROP TABLE IF EXISTS notes; CREATE TABLE notes (id serial PRIMARY KEY, n int)"
+	b := open(t, pgstore.Driver, client{})
+	s := connectSQL(t, "postgres", b.routes[server].URL())
+	s.do(tables, "INSERT INTO notes (n) VALUES (1)")
+	saved := b.checkpoint(t)
+	first := advance(t, saved)
+	s.do(tables, "INSERT INTO notes (n) VALUES (7)")
+	next := advance(t, saved)
+
+	running := restored(t, pgstore.Driver, first)
+	check(t, running.store().(store.Reloader).Reload(t.Context(), first, next))
+	if n := connectSQL(t, "postgres", running.routes[server].URL()).number("SELECT sum(n) FROM notes"); n != 7 {
+		t.Errorf("the notes add up to %d, want 7", n)
+	}
+}
+
 func TestMySQLSavesEachDatabase(t *testing.T) {
 	t.Parallel()
 	d := mysqlstore.Driver

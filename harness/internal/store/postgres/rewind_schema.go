@@ -34,6 +34,9 @@ var catalogStampSQL = func() string {
 // ourTriggers matches the statements of a dump that create or enable the triggers of a checkpoint or a capture.
 var ourTriggers = regexp.MustCompile(`(?m)^(?:CREATE|ALTER)[^;\n]* TRIGGER (?:zz_idemstorm|"!idemstorm|idemstorm_capture)[^;]*;`)
 
+// randomKey matches the lines with which pg_dump frames a dump. Their key is new each time, so equal schemas would differ.
+var randomKey = regexp.MustCompile(`(?m)^\\(?:un)?restrict \w+$`)
+
 const largeObjectsSQL = `SELECT coalesce(string_agg(format('SELECT lo_from_bytea(%s, %L);', oid, lo_get(oid)), E'\n'), '')
 FROM pg_largeobject_metadata`
 
@@ -64,8 +67,10 @@ func (d *savedDatabase) saveSchema(ctx context.Context, cluster *postgres.Cluste
 	if err := d.conn.QueryRow(ctx, largeObjectsSQL).Scan(&largeObjects); err != nil {
 		return err
 	}
+	schema := ourTriggers.ReplaceAllString(e.script.SQL, "")
+	schema = randomKey.ReplaceAllString(schema, "")
 	encoded, err := json.Marshal(savedSchema{
-		SQL: ourTriggers.ReplaceAllString(e.script.SQL, "") + "\n" + largeObjects, Content: e.content, Settings: e.settings,
+		SQL: schema + "\n" + largeObjects, Content: e.content, Settings: e.settings,
 		Roles: e.roles.attributes, Members: e.roles.members, Owner: e.roles.owner, Reader: e.reader,
 	})
 	to.state.SetText(schemaOf+d.nameInState(), string(encoded))

@@ -115,8 +115,14 @@ func TestACallCountsAgainstAKeyOnlyIfItCarriesItOrComesAgain(t *testing.T) {
 
 func TestHalfAnExecutionDoesNotPassIfNoRowShowsItsKey(t *testing.T) {
 	t.Parallel()
-	const refuses = "lock_lifetime: none\nrecovers_within: 1s\ncontract: {replay: {does: refuses, status: [409]}}\n"
+	const refuses = "lock_lifetime: none\ncontract: {replay: {does: refuses, status: [409]}}\n"
 	test(t, describe(t, "hidden-half", orders+refuses), "crash-points").wants(t, verdict.ExitInconclusive) // the half may be a claim
+}
+
+func TestACrashPointThatRunsAgainAfterASlowStartIsSavedOnce(t *testing.T) {
+	t.Parallel()
+	shop := load(t, newest+orders, "MISTAKE: none-after-a-look, STARTS_IN: '{{data_dir}}'")
+	test(t, shop, "crash-points").wants(t, verdict.ExitHeld)
 }
 
 func TestEachWriteToSQLiteFailsOnce(t *testing.T) {

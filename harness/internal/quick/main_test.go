@@ -44,11 +44,14 @@ const (
 `
 )
 
+// newest begins a target file as a new set-up writes it.
+var newest = fmt.Sprintf("version: %d\nstores: {ROWS: memory}\n", target.Version)
+
 // describe writes a target file of the shop with a mistake, or with none, and loads it. lines complete the file,
 // and start its field of that name.
 func describe(t *testing.T, mistake, lines string, start ...string) target.Target {
 	t.Helper()
-	return load(t, "version: 3\nstores: {ROWS: memory}\n"+lines, fmt.Sprintf("MISTAKE: %q", mistake), start...)
+	return load(t, newest+lines, fmt.Sprintf("MISTAKE: %q", mistake), start...)
 }
 
 // load completes a target file with the start of the shop and its variables, and loads it.

@@ -91,6 +91,7 @@ func runShop() {
 	http.HandleFunc("POST /checkout", s.checkOut)
 	http.HandleFunc("POST /carts", s.fillCart)
 	http.HandleFunc("POST /visits", s.visit)
+	startSlowly()
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), withMemory(os.Getenv("MEMORY"), http.DefaultServeMux))))
 }
 
@@ -232,7 +233,7 @@ func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	if s.mistake == "fails-retries" {
 		return http.StatusInternalServerError, "duplicate key", err
 	}
-	if s.mistake == "rejects-retries" {
+	if s.mistake == "rejects-retries" || anotherStarts() {
 		return http.StatusBadRequest, "the reference must be unique", err
 	}
 	if s.mistake == "refuses-retries" || s.mistake == "two-commits-and-refusals" || s.mistake == "hidden-half" {
@@ -288,10 +289,13 @@ func (s *shop) leased(r *http.Request, _ []byte) (int, any, error) {
 	}
 	// Below two seconds, the measured lifetime decides at how many steps the test stalls a request.
 	if reply.Found != nil && s.leases.refuses(key, 2*time.Second) {
+		if s.mistake == "no-fence-and-slow" {
+			time.Sleep(1200 * time.Millisecond) // as on a busy machine
+		}
 		return http.StatusConflict, "in progress", nil
 	}
 	finish := command(memory.Insert, "done", key, placed)
-	if s.mistake == "no-fence" {
+	if strings.HasPrefix(s.mistake, "no-fence") {
 		finish.Verb = memory.Put
 	}
 	reply, err = s.rows.Do(command(memory.Insert, "orders", placed.ID, map[string]string{"id": placed.ID, "key": key}), finish)

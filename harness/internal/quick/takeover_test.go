@@ -17,6 +17,7 @@ func TestRequestsAreStalledOnceAClaimWasSeenToExpire(t *testing.T) {
 	}{
 		"fenced":     {"none", leases, verdict.ExitHeld, true},
 		"not fenced": {"no-fence", leases, verdict.ExitViolated, true},
+		"slow":       {"no-fence-and-slow", leases, verdict.ExitViolated, true},
 		"no claim":   {"none", orders, verdict.ExitHeld, false},
 	} {
 		t.Run(name, func(t *testing.T) {

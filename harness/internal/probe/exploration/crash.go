@@ -227,7 +227,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
 				return outcome, err
 			}
-			if x.startSkipped && (len(outcome.Violated) > 0 || errors.Is(err, explore.ErrRepeat)) {
+			if x.startSkipped && errors.Is(err, explore.ErrRepeat) {
 				x.findings.Withdraw()
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}

@@ -190,12 +190,18 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 	return out, errors.Join(err, finishing)
 }
 
-// awaitRetries returns when ctx ends, when the time of the retries is over, or when the database shows that they wait for
-// a lock while they age the claim of the held request.
+// awaitRetries returns when ctx ends, or when the database shows that a retry waits for a lock, while the retries age the
+// claim of the held request or after their time. If the service is known to tell duplicates to wait, a late answer is
+// only slow. Any other service may let a retry wait for the held request.
 func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
-	ctx, cancel := context.WithTimeout(ctx, during+longEnough)
+	lastAnswer := longEnough
+	if known := x.known.Snapshot(); known.KeepsWaiting || known.Takeover > 0 {
+		lastAnswer = answeredWithin
+	}
+	until := time.Now().Add(during)
+	ctx, cancel := context.WithDeadline(ctx, until.Add(lastAnswer))
 	defer cancel()
-	x.ops.Await(ctx, wait.Blocked(isAgeing.Load))
+	x.ops.Await(ctx, wait.Blocked(func() bool { return isAgeing.Load() || time.Now().After(until) }))
 }
 
 // retryFor repeats a request until it has a final answer, at least once. It clears isAgeing when it begins to really wait.

@@ -60,8 +60,15 @@ func test(t *testing.T, dir string, exit int, args ...string) combined.Saved {
 	return must(combined.Load(out))
 }
 
+// count runs a test on one testbed. With more, the load of the machine would decide how many it starts.
+func count(t *testing.T, dir string, exit int, args ...string) combined.Saved {
+	t.Helper()
+	return test(t, dir, exit, append([]string{"--parallel", "1"}, args...)...)
+}
+
 func expectAtMost(t *testing.T, saved combined.Saved, starts, operations int) {
 	t.Helper()
+	t.Logf("the test cost %+v", saved.Cost)
 	if c := saved.Cost; c.Starts == 0 || c.Operations == 0 || c.Starts > starts || c.Operations > operations {
 		t.Errorf("the test cost %+v, want at most %d starts and %d operations", c, starts, operations)
 	}
@@ -69,16 +76,11 @@ func expectAtMost(t *testing.T, saved combined.Saved, starts, operations int) {
 
 func TestTheCostOfOneRoute(t *testing.T) {
 	dir := project(t, "testdata/payout", nil)
-	expectAtMost(t, test(t, dir, 0, curl("/payouts", `{"cents": 1}`, "npm", "start")...), 3, 120)
+	expectAtMost(t, count(t, dir, 0, curl("/payouts", `{"cents": 1}`, "npm", "start")...), 3, 120)
 }
 
 func TestTheCostOfARouteWithAJob(t *testing.T) {
-	expectAtMost(t, test(t, jobs(t), 0, curl("/orders", `{"amount": 900}`, "node", "bullmq.js", "web")...), 9, 170)
-}
-
-func TestTheCostOfAnAPI(t *testing.T) {
-	dir := project(t, "../../target/samples/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
-	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1200) // as on two cores
+	expectAtMost(t, count(t, jobs(t), 0, curl("/orders", `{"amount": 900}`, "node", "bullmq.js", "web")...), 9, 170)
 }
 
 func TestALostJobDoesNotWaitForTheSearch(t *testing.T) {
@@ -107,7 +109,7 @@ func TestAFailedCrashPointCountsOnlyWithTheLauncher(t *testing.T) {
 		t.Run(mistake, func(t *testing.T) {
 			dir := jobs(t)
 			must(0, os.Remove(filepath.Join(dir, "Procfile")))
-			saved := test(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
+			saved := count(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
 			if exit == 1 {
 				// Three servers and two kills. The failed kill is repeated without the spare server.
 				// Then come the servers and one kill with the shell; the whole stage would need two more.

@@ -15,14 +15,30 @@ import (
 	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
-// Few keys are enough here, and one mistake for each way of finding it and each invariant. make zoo tests the others.
-func TestEachMistakeIsFoundForItsReasonAndTheRightServicesAreClean(t *testing.T) {
+// fewServices has the scenarios, the fault and the kinds of target file that other tests of CI hardly give to a real service.
+// sweep_test.go has a mistake of services.yaml for each way of finding it and each invariant.
+const fewServices = `services:
+  - {target: tickets/tickets.yaml, scenario: [redis-outage, redis-forgets, lock-expires]}
+  - {target: tickets/tickets.yaml, env: {BUG: fails-open}, scenario: redis-outage, expect: at-most-once}
+  - {target: tickets/tickets.yaml, env: {BUG: answer-after-commit}, scenario: redis-forgets, expect: at-most-once}
+  - {target: tickets/tickets.yaml, env: {BUG: lock-outlived}, scenario: lock-expires, expect: at-most-once}
+  - {target: shop/shop.yaml, env: {BUG: new-charge-for-each-attempt}, scenario: errors, expect: at-most-once}
+  - {target: shop/shop.yaml, env: {BUG: key-expires-too-soon}, scenario: late-retry.yaml, expect: at-most-once}
+  - {target: shop/shop.yaml, env: {BUG: missing-key-is-a-key}, scenario: answers, expect: answer-missing_key}
+  - {target: wallet/wallet.yaml, env: {BUG: error-kept}, crash_points: ["40001"], expect: recovers}
+  - {target: wallet/evidence.yaml, scenario: few-keys.yaml}
+  - {target: wallet/evidence.yaml, env: {BUG: debit-outside-transaction}, explore: true, expect: always}
+  - {target: wallet/init.yaml, env: {BUG: duplicate-told-insufficient-fund}, explore: true, expect: executed-not-refused}
+`
+
+func TestAFewMistakesAreFoundForTheirReasonAndTheRightServicesAreClean(t *testing.T) {
+	runList(t, fewServices)
+}
+
+// runList expects the verdicts that a list states for the named services, or for all. It may use wallet/init.yaml.
+func runList(t *testing.T, list string, names ...string) {
+	t.Helper()
 	dir := cases.Install(t)
-	list, err := os.ReadFile("services.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := regexp.MustCompile(`scenario: (\[?)race`).ReplaceAllString(string(list), "scenario: ${1}few-keys.yaml")
 
 	// A file as target init writes it, with the two lines that this service needs, must show the worst answer that a duplicate can get.
 	answers := []string{"wallet", "./wallet", "", "/payments", `{"payee": "shop", "cents": {{number:1-9}}}`, "", "", "SELECT id, key FROM payments"}
@@ -32,26 +48,11 @@ func TestEachMistakeIsFoundForItsReasonAndTheRightServicesAreClean(t *testing.T)
 	if err := os.WriteFile(filepath.Join(dir, "wallet/init.yaml"), []byte(created), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	text += "  - {target: wallet/init.yaml, env: {BUG: duplicate-told-insufficient-fund}, scenario: race, explore: true, expect: executed-not-refused}\n"
-	text += "  - {target: wallet/init.yaml, env: {BUG: debit-outside-transaction}, crash_points: [cut-before], expect: at-most-once}\n"
-	if err := os.WriteFile(filepath.Join(dir, "services.yaml"), []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "services.yaml"), []byte(list), 0o644); err != nil {
 		t.Fatal(err)
 	}
 
-	args := []string{"idemstorm", "zoo", "run", "--list", "services.yaml", "--parallel", "2", "--quiet"}
-	seen := map[string]bool{}
-	for _, service := range regexp.MustCompile(`target: (\w+)/(\w+)\.yaml(?:, env: \{BUG: ([a-z0-9-]+)\}(.+?)(?:, because:.*)?\})?`).FindAllStringSubmatch(text, -1) {
-		file, bug, found := service[2], service[3], service[4]
-		switch {
-		case bug == "" && file == "wallet": // cases.yaml takes it through all stages
-		case bug == "":
-			args = append(args, file)
-		case !seen[bug] && !seen[found] || file == "init" || file == "evidence":
-			args = append(args, file+"-"+bug)
-			seen[found] = true
-		}
-		seen[bug] = true
-	}
+	args := append([]string{"idemstorm", "zoo", "run", "--list", "services.yaml", "--parallel", "2", "--quiet"}, names...)
 	cases.Run(t, dir, []string{"NO_COLOR=1"}, args...).Expect(t, 0)
 }
 

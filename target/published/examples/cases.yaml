@@ -1,6 +1,5 @@
 # What README.md says beyond its table of commands. examples_test.go runs that table, in the same project.
 copy: . -> target/published/examples
-build: {target/published/examples/fiber-idempotency/orders: fiber-idempotency}
 npm: [target/published/examples/express-idempotency, target/published/examples/node-idempotency]
 env: {NO_COLOR: 1}
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
@@ -49,20 +50,26 @@ func table(t *testing.T) (rows []row) {
 	return rows
 }
 
-// everyCommand is set by the tag large. Without it, one command tests each target file.
+// everyCommand is set by the tag large. Without it, only the commands of pair run.
 var everyCommand bool
+
+// pair tests one library in a broken and in a correct service.
+var pair = []string{
+	"idemstorm explore --target target/published/examples/redis-py/lock.yaml",
+	"idemstorm explore --target target/published/examples/redis-py/unique.yaml",
+}
 
 func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 	t.Parallel()
-	rows, tested := table(t), map[string]bool{}
+	rows := table(t)
 	everyTargetIsIn(t, rows)
 	dir := cases.Install(t)
+	if everyCommand {
+		buildFiber(t, dir)
+	} else {
+		rows = rowsOfPair(t, rows)
+	}
 	for n, r := range rows {
-		_, file, _ := strings.Cut(r.command, " --target ")
-		if tested[file] && !everyCommand {
-			continue
-		}
-		tested[file] = true
 		name := strings.NewReplacer("idemstorm ", "", "--target target/published/examples/", "", "/", ", ").Replace(r.command)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -75,6 +82,24 @@ func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 				t.Errorf("exit code %d; the document says %s. %s\n%s", exit, r.verdict, want, out)
 			}
 		})
+	}
+}
+
+func rowsOfPair(t *testing.T, rows []row) []row {
+	t.Helper()
+	rows = slices.DeleteFunc(rows, func(r row) bool { return !slices.Contains(pair, r.command) })
+	if len(rows) != len(pair) {
+		t.Fatalf("%s has %d of the commands %q", document, len(rows), pair)
+	}
+	return rows
+}
+
+func buildFiber(t *testing.T, dir string) {
+	t.Helper()
+	const folder = "fiber-idempotency"
+	err := testbinary.BuildService(folder, filepath.Join(dir, "target/published/examples", folder, "orders"))
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

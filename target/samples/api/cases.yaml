@@ -62,6 +62,7 @@ cases:
 
   # Each call of the script has its own course, and none comes near the last seat.
   - name: two recorded requests of one route meet at the last of a stock
+    sets: rules
     copy: [testdata/courses/server.js -> src/, testdata/courses/courses.sql]
     with:
       record: >-

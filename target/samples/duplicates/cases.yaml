@@ -10,10 +10,10 @@ cases:
     cases:
       - {name: webhook, run: idemstorm explore webhook.yaml, with: {harm: at-most-once}}
       - {name: two-events, run: idemstorm test two-events.yaml --only pair-1, with: {harm: "deliver one operation, and each of them"}}
-      - {name: refund, run: idemstorm test refund.yaml --only webhooks, with: {harm: The webhook overtook the request}}
-      - {name: any-order, run: "idemstorm explore any-order.yaml --requests older,newer", with: {harm: depends on the order}}
-      - {name: form, run: idemstorm explore form.yaml, with: {harm: at-most-once}}
-      - {name: stripe, run: idemstorm explore stripe.yaml --preemptions 1, with: {harm: /v1/payment_intents}}
+      - {name: refund, sets: rules, run: idemstorm test refund.yaml --only webhooks, with: {harm: The webhook overtook the request}}
+      - {name: any-order, sets: rules, run: "idemstorm explore any-order.yaml --requests older,newer", with: {harm: depends on the order}}
+      - {name: form, sets: rules, run: idemstorm explore form.yaml, with: {harm: at-most-once}}
+      - {name: stripe, sets: rules, run: idemstorm explore stripe.yaml --preemptions 1, with: {harm: /v1/payment_intents}}
       - {name: receipt, run: idemstorm explore receipt.yaml --crash-points --fault cut-after, with: {harm: at-most-once}}
       - {name: ticket, run: idemstorm explore ticket.yaml --crash-points --fault cut-before, with: {harm: acked-durable}}
       - {name: job, run: idemstorm test job.yaml --only explore, with: {harm: Both jobs read receipts}}
@@ -26,6 +26,7 @@ cases:
     exit: 1
     says: CRON 1 CRON 2
   - name: faults strike the steps of a job
+    sets: rules
     env: {BROKEN: 1}
     run: idemstorm explore job.yaml --crash-points --fault kill-server
     exit: 1
@@ -51,8 +52,8 @@ cases:
     with: {fault: kill-server}
     cases:
       - {name: correct, env: {MISTAKE: ""}, exit: 0, says: set the times of its open rows back}
-      - {name: no key, env: {MISTAKE: no-key}, exit: 1, says: at-most-once}
-      - {name: a time in the key, env: {KEY: first-try}, exit: 5, says: may have changed the idempotency key}
+      - {name: no key, env: {MISTAKE: no-key}, exit: 1, says: [at-most-once, "After the answer, in the background"]}
+      - {name: a time in the key, sets: rules, env: {KEY: first-try}, exit: 5, says: may have changed the idempotency key}
       - {name: only at the start, env: {MISTAKE: only-at-start}, with: {fault: cut-before}, exit: 5, says: a job left its work unfinished}
   - name: an unknown protocol that pushes ends the search
     copy: testdata/pushes.*

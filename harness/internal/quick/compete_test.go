@@ -3,14 +3,20 @@ package quick
 import (
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/internal/command/stages"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
+
+// bookings is a part of a target file. Only the seats are work.
+const bookings = "request: {path: /bookings, body: '{}'}\nnot_compared: [guards, known, wishes]\n"
 
 // limitCase is a course with one kind of limit.
 type limitCase struct {
@@ -54,8 +60,7 @@ func runLimits(t *testing.T, racers, broken string, cases []limitCase) {
 
 func (c limitCase) check(t *testing.T, racers, mistake string) {
 	only := []string{"compete"}
-	lines := fmt.Sprintf("version: %d\nstores: {ROWS: memory-rows}\nrewind: stores\n", target.Version) +
-		"request: {path: /bookings, body: '{}'}\nnot_compared: [guards, known, wishes]\n"
+	lines := bookings + "rewind: stores\n"
 	switch racers {
 	case "duplicates":
 		lines += "key: {in: none}\n"
@@ -63,18 +68,93 @@ func (c limitCase) check(t *testing.T, racers, mistake string) {
 	case "jobs":
 		lines += "effects_within: 3s\n" // the job takes 10 ms, but a busy machine may stall its process for a second
 	}
-	env := fmt.Sprintf("SEATS: %s, ROOM: '%d', REFUSAL: '%d', RACERS: %s, MISTAKE: %s", c.kind, c.room, c.refusal, racers, mistake)
-	got := test(t, load(t, lines, env), only...)
+	got := test(t, c.load(t, lines, racers, mistake), only...)
 	switch mistake {
 	case forgetsGuest:
 		got.wants(t, verdict.ExitInconclusive)
-		want := "a retry did the work again when the test made room in " + c.place
-		if !strings.Contains(strings.Join(strings.Fields(got.summary), " "), want) {
-			t.Errorf("the result lacks %q:\n%s", want, got.summary)
-		}
+		wantInSummary(t, got, "a retry did the work again when the test made room in "+c.place)
 	case checksOnce:
 		got.wants(t, verdict.ExitViolated, "serializable")
 	default:
 		got.wants(t, verdict.ExitHeld)
+		left := strings.Join(got.Result().Judge().NotChecked, "\n")
+		if racers == "jobs" && !strings.Contains(left, "apart from their changes to "+c.place) {
+			t.Errorf("the result does not say that the jobs have raced for %s:\n%s", c.place, left)
+		}
+	}
+}
+
+func (c limitCase) load(t *testing.T, lines, racers, mistake string) target.Target {
+	t.Helper()
+	env := fmt.Sprintf("SEATS: %s, ROOM: '%d', REFUSAL: '%d', RACERS: %s, MISTAKE: %s", c.kind, c.room, c.refusal, racers, mistake)
+	return load(t, fmt.Sprintf("version: %d\nstores: {ROWS: memory-rows}\n", target.Version)+lines, env)
+}
+
+// wantInSummary finds a text wherever the lines of the summary break.
+func wantInSummary(t *testing.T, got tested, want string) {
+	t.Helper()
+	if !strings.Contains(strings.Join(strings.Fields(got.summary), " "), want) {
+		t.Errorf("the result lacks %q:\n%s", want, got.summary)
+	}
+}
+
+func TestAGuestWithAnotherNameRacesForTheLastSeat(t *testing.T) {
+	t.Parallel()
+	const lines = "key: {in: none}\nrequest: {path: /bookings, body: {guest: ann}}\nnot_compared: [guards]\n"
+	course := limitCase{kind: "number", room: 1, refusal: http.StatusGone}
+	test(t, course.load(t, lines, "requests", checksOnce), "compete").wants(t, verdict.ExitViolated, "serializable")
+}
+
+func TestADuplicateThatALimitRefusesIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	course := limitCase{kind: "number", room: 100_000, refusal: http.StatusGone}
+	got := test(t, course.load(t, bookings, "requests", looksLate))
+	got.wants(t, verdict.ExitInconclusive)
+	wantInSummary(t, got, "Its duplicate was then refused like a new request")
+}
+
+func TestTheRefusalOfALimitIsNotRecommendedForRetries(t *testing.T) {
+	t.Parallel()
+	course := limitCase{kind: "number", room: 1, refusal: http.StatusPaymentRequired}
+	got := test(t, course.load(t, bookings, "requests", looksLate), "compete")
+	wantInSummary(t, got, "a new request for which nothing is left gets the same answer")
+	for _, q := range got.Result().Judge().Questions {
+		for _, fix := range q.Fixes {
+			if fix.Recommended {
+				t.Errorf("the test recommends %s", fix.Line())
+			}
+		}
+	}
+}
+
+// The controls fill the small quota, and later stages the larger one.
+func TestAQuotaThatRefusesNoRequestLeadsToRewinds(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		room int
+		body string
+		only []string
+	}{
+		"small":                {4, "{}", []string{"explore"}},
+		"larger among choices": {30, "{hall: '{{choice:east|west}}'}", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			course := limitCase{kind: "json", room: c.room, refusal: http.StatusCreated}
+			lines := "request: {path: /bookings, body: " + c.body + "}\nnot_compared: [guards]\n"
+			shop := course.load(t, lines, "requests", "none")
+			var mu sync.Mutex
+			var told string
+			o := stages.Options{Target: shop, File: shop.File(), Out: filepath.Join(t.TempDir(), "test"), Seed: 1, Only: c.only}
+			o.Tell = func(line string) {
+				mu.Lock()
+				defer mu.Unlock()
+				told += " " + strings.Join(strings.Fields(line), " ")
+			}
+			got := must(must(stages.New(o))(t).Run(t.Context()))(t)
+			if got.Exit() != verdict.ExitHeld || !strings.Contains(told, "new ones no longer change seats.hall.taken") {
+				t.Errorf("exit code %d after %q, want a pass that rewinds because of the quota", got.Exit(), told)
+			}
+		})
 	}
 }

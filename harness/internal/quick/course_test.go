@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/idemstorm/idemstorm/harness/internal/store/memory"
 )
 
@@ -22,7 +24,7 @@ type course struct {
 	rows    *memory.Client
 	seats   seats
 	room    int // at the start
-	refusal int // the status for a full course
+	refusal int // the status for a full course. With 201, the course notes the guest, and gives no seat
 	byJob   bool
 	mistake string
 }
@@ -31,7 +33,11 @@ type course struct {
 const (
 	checksOnce   = "checks-once"   // a booking that begins again trusts its first look for a free seat
 	forgetsGuest = "forgets-guest" // only a full course stops a duplicate
+	looksLate    = "looks-late"    // a full course also refuses a guest who has a seat
 )
+
+// note is a row of the table known.
+var note = map[string]bool{"booked": true}
 
 // seatRow is a row of the table seats. Each kind of limit uses one of its fields.
 type seatRow struct {
@@ -116,15 +122,17 @@ func openCourse(rows *memory.Client, mistake string) *course {
 	return c
 }
 
-func (c *course) book(r *http.Request, _ []byte) (int, any, error) {
-	guest := cmp.Or(r.Header.Get("Idempotency-Key"), "third")
+func (c *course) book(r *http.Request, body []byte) (int, any, error) {
+	guest := cmp.Or(r.Header.Get("Idempotency-Key"), gjson.GetBytes(body, "guest").Str, "third")
 	if c.byJob {
 		row := seatRow{Guest: guest}
 		_, err := c.rows.Do(command(memory.Insert, "wishes", guest, row), command(memory.Insert, "outbox", guest, row))
 		return http.StatusCreated, "noted", err
 	}
 	seated, err := c.seat(guest)
-	if !seated {
+	if !seated && c.refusal == http.StatusCreated {
+		_, err = c.rows.Do(command(memory.Put, "known", guest, note))
+	} else if !seated {
 		return c.refusal, map[string]string{"error": "the course is full"}, err
 	}
 	return http.StatusCreated, map[string]string{"guest": guest}, err
@@ -161,8 +169,12 @@ func (c *course) seat(guest string) (seated bool, _ error) {
 		all, errOfSeats := c.rows.Do(command(memory.All, "seats", "", nil))
 		known, errOfGuest := c.knows(guest)
 		err := errors.Join(errOfGuard, errOfSeats, errOfGuest, json.Unmarshal(all.Found, &rows))
-		if err != nil || known {
+		if err != nil {
 			return true, err
+		}
+		if known {
+			_, free = c.seats.find(rows, c.room)
+			return free || c.mistake != looksLate, nil
 		}
 		if try == 0 || c.mistake != checksOnce {
 			id, free = c.seats.find(rows, c.room)
@@ -173,7 +185,7 @@ func (c *course) seat(guest string) (seated bool, _ error) {
 		swap := command(memory.Put, "guards", "a", map[string]string{"token": rand.Text()})
 		swap.Was = guard.Found
 		take := command(memory.Put, "seats", id, c.seats.take(rows[id]))
-		reply, err := c.rows.Do(swap, take, command(memory.Put, "known", guest, struct{}{}))
+		reply, err := c.rows.Do(swap, take, command(memory.Put, "known", guest, note))
 		if err != nil || !reply.Refused {
 			return true, err
 		}

@@ -156,7 +156,10 @@ cases:
         exit: 5
         says: "once: [POST /v1/payment_intents at api.stripe.com]"
 
+  # From here on, the suite keeps only what needs a real server or a job library. The tests of harness/internal/probe/compete
+  # and harness/internal/quick guard the rules of the other cases.
   - name: copies
+    sets: rules
     env: {BROKEN: ""}
     with:
       curl: curl localhost:3000/copies/<route> --json '<body>'
@@ -174,11 +177,13 @@ cases:
             exit: 0
             says: "Assumed: titles.copies never has room for a second execution"
       - name: a race that the empty stock hides is asked about
+        sets: suite
         env: {BROKEN: 1}
         with: {route: hold}
         exit: 5
         says: two duplicates at once both did the work
       - name: a protected request may take the whole stock
+        sets: suite
         with: {route: hold}
         exit: 0
         says: duplicates with room left in titles.copies
@@ -197,7 +202,7 @@ cases:
       - name: a full array hides no duplicate
         with: {route: circle, body: '{"reader": "ann"}'}
         cases:
-          - {name: full array, env: {BROKEN: 1}, exit: 5, says: <again> the length of circles.members}
+          - {name: full array, sets: suite, env: {BROKEN: 1}, exit: 5, says: <again> the length of circles.members}
           - {name: known member, exit: 0, says: Passed, lacks: "<assumed> "} # a trial can show it
           - {name: last element, with: {route: code}, env: {BROKEN: 1}, exit: 5, says: <again> the length of circles.shelf}
       - name: an empty pool hides no duplicate
@@ -249,6 +254,7 @@ cases:
         says: 2 new rows in holds instead of 1
 
   - name: gifts
+    sets: rules
     with:
       giver: 6f1d2c0a-83b4-4e57-9a10-c2d94b7e5f31
       other-giver: e4a75b19-c0d6-48f3-b527-09c8d1e6a47c
@@ -259,6 +265,7 @@ cases:
       lost-credit: "two different requests: purses.credit"
     cases:
       - name: a lock on one row hides no missing lock on another
+        sets: suite
         env: {BROKEN: 1}
         with: {curl: <gift-by-id>}
         exit: 1
@@ -271,6 +278,7 @@ cases:
         says: of the search
         then: [{run: idemstorm check out, exit: 0, says: a request with another from}]
       - name: an overwritten row does not pass without a second user
+        sets: suite
         env: {BROKEN: 1}
         with: {curl: <gift-of-reader>}
         exit: 5
@@ -294,6 +302,7 @@ cases:
           - {name: both, env: {GUARD: both}}
 
   - name: orders
+    sets: rules
     write:
       idemstorm.yaml: |
         <library>
@@ -308,7 +317,7 @@ cases:
         says: of the search
         then: [{run: idemstorm check out, exit: 0, says: <limit>}]
         cases:
-          - {name: with a lock, env: {BROKEN: ""}, with: {limit: the value 3 in shelves.books}}
+          - {name: with a lock, sets: suite, env: {BROKEN: ""}, with: {limit: the value 3 in shelves.books}}
           - {name: at a locked count, env: {TAKES: pass}, with: {limit: apart from their changes to passes}}
       - name: the jobs of two requests meet and fail
         run: idemstorm test --out=out
@@ -318,18 +327,20 @@ cases:
         cases:
           - {name: at the last books, env: {BROKEN: check}, with: {queue: <in-redis>, harm: shelves.books is -3 instead of 0}}
           - name: in one process
+            sets: suite
             env: {BROKEN: 1, AT_ONCE: 4}
             with: {packers: 1, queue: <in-redis>, harm: shelves.books is 57 instead of 54}
           - {name: at a limit in code, env: {BROKEN: 1, TAKES: seats}, with: {harm: courses.taken is 700002 instead of 699997}}
           - {name: at a free row, env: {BROKEN: 1, TAKES: locker}, with: {harm: lockers.token is empty}}
           - {name: at a count, env: {BROKEN: 1, TAKES: pass}, with: {harm: 2 new rows in passes instead of 1}}
-          - {name: at a sum, env: {TAKES: freight}, with: {harm: 2 new rows in parcels instead of 1}}
+          - {name: at a sum, sets: suite, env: {TAKES: freight}, with: {harm: 2 new rows in parcels instead of 1}}
           - {name: at tied numbers, env: {BROKEN: 1, TAKES: boxes}, with: {harm: piles.spare}}
           - {name: at a second limit, env: {BROKEN: 1, TAKES: both}, with: {harm: it was 699992 before the requests}}
           - name: after one failure
             env: {BROKEN: 1, TAKES: seats, FLAKY: 1}
             with: {harm: courses.taken is 700002 instead of 699997}
       - with: {packers: 1, queue: <in-redis>}
+        sets: suite
         run: idemstorm test
         exit: 0
         says: failures in its job
@@ -338,6 +349,7 @@ cases:
           - {name: a worker that exits over a fault gives up its job, env: {EXITS: 1}}
 
   - name: withdrawals
+    sets: rules
     write:
       idemstorm.yaml: |
         <library>
@@ -367,6 +379,7 @@ cases:
         lacks: Recommended
 
   - name: a quota that refuses no request leads to rewinds
+    sets: rules
     write:
       idemstorm.yaml: |
         <library>

@@ -24,6 +24,7 @@ cases:
         exit: 1
         says: Redis.to_print.items
   - name: a mail may be lost only if the file says so
+    sets: rules
     env: {SMTP_URL: "smtp://localhost:1025"}
     with: {curl: <buy-pass>}
     exit: 5
@@ -33,9 +34,10 @@ cases:
   - name: payments
     with: {curl: "curl -X POST localhost:3000/loans/4/pay"}
     cases:
-      - {name: a spare draft is no execution, env: {BROKEN: ""}, exit: 0, says: "Tried: a retry"}
+      - {name: a spare draft is no execution, sets: rules, env: {BROKEN: ""}, exit: 0, says: "Tried: a retry"}
       - {name: a second confirmed payment is one, env: {BROKEN: 1}, exit: 1, says: /confirm}
   - name: retries of a call do not hide a lost answer
+    sets: rules
     env: {BROKEN: ""}
     with: {curl: "curl localhost:3000/fees -H Idempotency-Key:1 --json {}"}
     exit: 1
@@ -57,6 +59,7 @@ cases:
     exit: 1
     says: threads
   - name: webhooks whose order matters are asked about
+    sets: rules
     env: {WEBHOOK_SECRET: made-up-secret}
     with: {source: --record=node flows.js states}
     exit: 5
@@ -82,6 +85,7 @@ cases:
     says: shortened its timer of 10m0s at server.js
     lacks: "? POST /searches" # its timer writes nothing
   - name: a key that the next request replaces is found without luck
+    sets: rules
     env: {BROKEN: ""}
     write:
       idemstorm.yaml: |
@@ -96,6 +100,7 @@ cases:
     with: {desk: "curl -X POST localhost:3000/desks/3"}
     cases:
       - name: a request that works once meets its rival on copied data
+        sets: rules
         run: idemstorm test "--curl=<desk>/book -H Idempotency-Key:1" --data=schema.sql --downloads=false -- node server.js
         exit: 0
         says: Passed
@@ -104,16 +109,19 @@ cases:
         exit: 1
         says: two at once
       - name: a wrong state is named and its table stays compared
+        sets: rules
         with: {curl: <desk>/take}
         exit: 1
         says: desks.state is "closed" instead of "taken"
         lacks: recommended
       - name: a recorded route without a key may repeat
+        sets: rules
         with: {source: --record=node flows.js thread}
         exit: 5
         says: may_repeat
         lacks: "once:" # a second question
       - name: a service without a store is not blamed for a kill
+        sets: rules
         write:
           idemstorm.yaml: |
             version: 4
@@ -131,6 +139,7 @@ cases:
         says: "is partly a guess: this dump lacks the settings"
 
   - name: backlog
+    sets: rules
     write:
       idemstorm.yaml: |
         version: 5
@@ -152,6 +161,7 @@ cases:
     cases:
       - {name: a retry after a success hides no lost write, with: {route: stocked}, exit: 1, says: lost work}
       - name: a retry after a success hides no lost call
+        sets: rules
         with: {route: charged}
         exit: 5
         says: "once: [POST /v1/payment_intents at api.stripe.com]"

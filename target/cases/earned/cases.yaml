@@ -31,7 +31,6 @@ cases:
   # An experiment or a fault decides these.
   - sets: [suite, earned]
     cases:
-      - {name: counter, env: {CASE: counter}, exit: 0}
       - name: timer-broken
         env: {CASE: timer, BROKEN: 1}
         with: {lines: <from-wallet>}
@@ -49,7 +48,6 @@ cases:
         exit: 1
         says: Both requests succeeded; sent in turn, one gets 402
       - {name: impatient, env: {CASE: impatient}, exit: 0}
-      - {name: lines-broken, env: {CASE: lines, BROKEN: 1}, exit: 5, says: a question about lines is open}
       - {name: job.rivals, env: {CASE: job}, with: {stage: compete}, exit: 0}
       - name: job-broken
         env: {CASE: job, BROKEN: 1}
@@ -58,6 +56,12 @@ cases:
         says: Cause The job ran before the commit of step
       - {name: reminder, env: {CASE: reminder}, exit: 0}
       - {name: reminder-broken, env: {CASE: reminder, BROKEN: 1}, exit: 5, says: a duplicate added another job to the BullMQ queue}
+
+  # An experiment or a fault decides these too, but cheaper tests of CI guard their rules.
+  - sets: earned
+    cases:
+      - {name: counter, env: {CASE: counter}, exit: 0}
+      - {name: lines-broken, env: {CASE: lines, BROKEN: 1}, exit: 5, says: a question about lines is open}
       - name: lost-job-broken
         env: {CASE: lost-job, BROKEN: 1}
         with: {stage: crash-points}

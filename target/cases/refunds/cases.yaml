@@ -39,6 +39,7 @@ cases:
       - {run: idemstorm check out, exit: 0, says: [works only once, This was the short test]}
       - {run: idemstorm test --verbose --only outage --time 1h, exit: 0, says: ✓ outage}
   - name: a stale cache does not fail a service
+    sets: rules
     env: {HABIT: cache}
     with: {flags: --only race}
     exit: 0
@@ -49,6 +50,7 @@ cases:
     with: {line: <event>}
     cases:
       - name: a key that names a row is sent as it is
+        sets: rules
         with: {body: '{"invoice": "in_00007"}', flags: --key invoice --only explore}
         exit: 1
         says: <doubled>
@@ -66,7 +68,7 @@ cases:
         cases:
           - {name: gets a new key, with: {flags: --data rows.sql --only explore --key reference}, exit: 1, says: <doubled>}
           - {name: gets one that has no name, exit: 1, says: <doubled>}
-          - {name: says so without a key, with: {line: <refund>}, exit: 5, says: may have run already}
+          - {name: says so without a key, sets: rules, with: {line: <refund>}, exit: 5, says: may have run already}
 
   - name: claims
     with: {line: <order>}
@@ -84,12 +86,14 @@ cases:
         then: [{run: idemstorm check out, exit: 0, says: "Assumed: a claim ends by its times"}]
       # No line of the file says how long a claim lasts, or what 409 means. The time that the ageing takes is no lifetime.
       - name: a claim of unknown length is aged for a stalled request
+        sets: rules
         env: {CLAIM: 60s, HABIT: slow-refusal}
         with: {flags: "--skip answers,variations,race,fail-open"}
         exit: 0
         says: ✓ stalled-worker
         then: [{run: cat out/stalled-worker/result.json, exit: 0, says: a claim ends by its times}] # a retry has taken over
       - name: a stalled request without a takeover is no passed stage
+        sets: rules
         env: {CLAIM: 1h}
         write:
           idemstorm.yaml: |
@@ -106,6 +110,7 @@ cases:
         says: [✗ stalled-worker, 2 new rows in orders, Check in the transaction that the claim is still its own]
         then: [{run: idemstorm check out, exit: 1, says: 2 new rows in orders}]
       - name: a late commit is found although the balance is small
+        sets: rules
         env: {BROKEN: 1}
         write:
           idemstorm.yaml: |
@@ -116,6 +121,7 @@ cases:
         exit: 1
         says: [changed by -8000, held until its claim had expired]
       - name: a rate limit does not hide a blocked key
+        sets: rules
         env: {CLAIM: 1h, HABIT: limit}
         write:
           idemstorm.yaml: |
@@ -129,6 +135,7 @@ cases:
         says: recovers
       # No line of the file says what 409 means. The search sees it pass, and the crash points see it stay.
       - name: a key that stays in progress fails the short test
+        sets: rules
         env: {CLAIM: 1h}
         write:
           idemstorm.yaml: |

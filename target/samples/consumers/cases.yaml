@@ -47,4 +47,4 @@ cases:
         then: [{run: cat idemstorm.yaml, exit: 0, once: "{{key}}"}]
         cases:
           - {name: it had an outage, env: {RECOVERED: <tmp>/shared/recovered}, exit: 1}
-          - {name: each start has one, env: {RECOVERED: <tmp>/private/recovered}, exit: 5}
+          - {name: each start has one, sets: rules, env: {RECOVERED: <tmp>/private/recovered}, exit: 5}

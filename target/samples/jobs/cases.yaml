@@ -40,6 +40,7 @@ cases:
         exit: 1
         says: ["Workers npm run charge:jobs (found in the project)", POST /v1/payment_intents, the same idempotency key]
       - name: work that the requests double needs no trial with one worker
+        sets: rules
         write:
           twice.js: |
             const queue = new (require('bullmq').Queue)('payments', { connection: { host: 'localhost' } })
@@ -91,12 +92,14 @@ cases:
         says: ["Workers npm run charge:jobs (found in the project)"]
         lacks: npm run worker
       - name: a job is ordered that servers and workers take beside their metrics
+        sets: rules
         with: {web: node bullmq.js web worker metrics, workers: "worker: node bullmq.js worker metrics"}
         env: {MISTAKE: ""}
         exit: 0
         says: No violation found
       # The server takes its first job only after the test has looked for the processes that take jobs.
       - name: a job is ordered that the server of its duplicate may take
+        sets: rules
         with: {web: node bullmq.js web helps}
         env: {MISTAKE: ""}
         exit: 0
@@ -104,6 +107,7 @@ cases:
 
   # The library shows that the job still runs, so its silence does not cut it in two.
   - name: a slow job overlaps with itself
+    sets: rules
     copy: node
     npm: .
     write:

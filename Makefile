@@ -181,8 +181,8 @@ CASE_SETS := api checkouts earned examples jobs mutants rewinds rules
 NEEDS.checkouts := python-stripe
 NEEDS.jobs := rabbitmq sidekiq celery
 NEEDS.mutants := rabbitmq
-NEEDS.rules := rabbitmq nats-server
-NEEDS.suite := rabbitmq nats-server
+NEEDS.rules := mariadb rabbitmq nats-server
+NEEDS.suite := mariadb rabbitmq nats-server
 
 AT_ONCE = $(shell getconf _NPROCESSORS_ONLN)
 

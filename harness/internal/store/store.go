@@ -94,6 +94,7 @@ type Driver struct {
 	Steps    schedule.Store                           // the Store of its steps, if it has Faults
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection
 	Alike    []string                                 // names of Faults that clients handle as they do another one; a short test leaves them out
+	Deadlock string                                   // name of the Fault that undoes a transaction, which many clients handle in their own way
 	CanRaise func(code string, at schedule.Step) bool // whether an error of Faults can end a step; nil is always
 
 	// WarmForm returns the form that a step has once its client has sent it before.

@@ -35,9 +35,10 @@ type Fault struct {
 	// AtFirst strikes only the first step, for a fault that lasts through the others.
 	AtFirst bool
 
-	inside bool // it strikes the writes to a store inside the service, which are no steps
-	atWork bool // see AtFirstWork
-	work   int  // the step that it then strikes
+	inside        bool // it strikes the writes to a store inside the service, which are no steps
+	atWork        bool // see AtFirstWork
+	work          int  // the step that it then strikes
+	atLaterWrites bool // see Deadlocks
 
 	repeats int // see store.Fault
 }
@@ -51,7 +52,7 @@ func AtFirstWork(f Fault) Fault {
 // possible tells whether a fault can happen at the n-th step: an error is answered only where its store can raise it.
 func (f Fault) possible(n int, step schedule.Step) bool {
 	switch {
-	case f.inside, f.AtFirst && n > 0, f.atWork && n != f.work:
+	case f.inside, f.atLaterWrites, f.AtFirst && n > 0, f.atWork && n != f.work:
 		return false
 	case f.Action.Verb != wire.Fail:
 		return f.Store == "" || f.Store == step.Store && step.Writes

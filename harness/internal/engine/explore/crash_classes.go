@@ -146,6 +146,7 @@ func (c *crash) byClass(stopped context.Context) error {
 	}
 	if c.plan.ByClass && c.plan.Short {
 		plan[restRound] = oneForFurtherSteps(plan[restRound], plan[classRound])
+		plan[classRound] = append(plan[classRound], planDeadlocks(c.named, c.plan.Faults, slices.Concat(plan[:]...))...)
 	}
 	points := slices.Concat(plan[:]...)
 	if c.plan.SlowFirst {

@@ -18,8 +18,9 @@ func commits(s schedule.Step) bool {
 // namedStep is a step with a name that it also has in other schedules, whatever else comes before it.
 type namedStep struct {
 	schedule.Step
-	name    string
-	durable bool // it may leave something that outlives the process: a commit, a write to another store, a call
+	name       string
+	durable    bool // it may leave something that outlives the process: a commit, a write to another store, a call
+	laterWrite bool // it writes in a transaction that has written before
 }
 
 // namer names the steps of one schedule: by actor, form and occurrence, and a commit also by the last write before it.
@@ -31,8 +32,9 @@ type namer struct {
 }
 
 type transaction struct {
-	open  bool
-	wrote string // form of the last write
+	open        bool
+	wrote       string // form of the last write
+	uncommitted bool   // it has such a write
 }
 
 func newNamer() *namer {
@@ -77,6 +79,8 @@ func (n *namer) take(s schedule.Step) namedStep {
 		write = out.name
 	}
 	out.durable = len(n.writes.Step(conn, write, after)) > 0
+	out.laterWrite = write != "" && tx.uncommitted
+	tx.uncommitted = after == durable.Open && (tx.uncommitted || write != "")
 	n.conns[conn] = tx
 	return out
 }

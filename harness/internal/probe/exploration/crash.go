@@ -132,10 +132,14 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if err != nil {
 		return schedule.CrashResult{}, err
 	}
+	deadlocks := explore.Deadlocks(faults)
 	if x.ages = o.short; o.short && x.reachesAll() {
 		faults = withoutAlike(faults)
 	}
 	usual := len(o.Faults) == 0 && o.choose == nil && !o.Replayed && !o.Cross && x.observer.Active()
+	if usual && o.short {
+		faults = append(faults, deadlocks...)
+	}
 	if usual && x.takesNeighbours() {
 		faults = append(faults, x.besideMessage(ctx))
 	}

@@ -31,6 +31,7 @@ var Driver = store.Driver{
 	Start:  start, NamesDatabase: true, Data: exporter, Configure: configure,
 	Changes: effect.MySQL,
 	Steps:   schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
+	Deadlock: "1213",
 	CanRaise: func(code string, at schedule.Step) bool { return mayRaise(code, at.SQL, at.Writes) },
 }
 

@@ -27,6 +27,7 @@ var Driver = store.Driver{
 	Start: start, Killable: true, Data: exporter, Configure: configure,
 	Changes: effect.Postgres, NamesTables: true,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise, Alike: []string{"08006", readOnly, deadlockDetected, "57P01"},
+	Deadlock: deadlockDetected,
 }
 
 // Options describe a database. Only DSN is required.

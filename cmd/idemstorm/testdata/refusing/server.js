@@ -5,7 +5,7 @@ const { Pool } = require('./pg')
 const { env } = process
 const pool = new Pool(env.DATABASE_URL, 4)
 const found = async (sql, ...values) => (await pool.query(sql, values)).length > 0
-let firstRequest, users = 0
+let firstLook, users = 0
 
 // Each returns the answer to a request that does not get through.
 const obstacles = {
@@ -65,8 +65,10 @@ const obstacles = {
   hmac(request, body) {
     if (request.headers['x-signature'] !== 'sha256=' + crypto.createHmac('sha256', 'hunter2').update(body).digest('hex')) return [401]
   },
-  loading() {
-    if (Date.now() - (firstRequest ??= Date.now()) < 3000) return [503]
+  // The time counts from the first look at whether it answers, so that a slow machine cannot use it up before.
+  loading(request) {
+    if (request.method !== 'POST') firstLook ??= Date.now()
+    if (!firstLook || Date.now() - firstLook < 3000) return [503]
   },
   slash: (request) => request.url === '/orders' && [308, { Location: '/orders/' }],
   keyless: (request, body, key) => key ? undefined : process.exit(1),

@@ -32,15 +32,22 @@ var damaged = map[string]int{
 	harness.FileHistory: 100, harness.FilePlan: 50, harness.FileEvidence: 50, verdict.File: 200, harness.FileScenario: 50,
 }
 
+// scenarioFile saves a scenario, and returns its path.
+func scenarioFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "scenario.yaml")
+	err := os.WriteFile(path, []byte(text), 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
 // runBrief runs a variant and returns the run directory. It checks the exit code.
 func runBrief(t *testing.T, variant string, want int) (dir string) {
 	t.Helper()
 	out := t.TempDir()
-	scenario := filepath.Join(out, "brief.yaml")
-	if err := os.WriteFile(scenario, []byte(briefScenario), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	args := []string{"run", scenario, "--seed", "3", "--out", out, "--quiet"}
+	args := []string{"run", scenarioFile(t, briefScenario), "--seed", "3", "--out", out, "--quiet"}
 	if variant != "" {
 		args = append(args, "--variant", variant)
 	}
@@ -85,21 +92,26 @@ func neverClean(t *testing.T, what string, run verdict.Run, err error) {
 // A damaged file leads to neither a clean verdict nor a false violation.
 func TestADamagedRunIsNeverCleanAndAccusesNobody(t *testing.T) {
 	t.Parallel()
+	damageRun(t, 10)
+}
+
+// damageRun damages a run in one of every so many places.
+func damageRun(t *testing.T, every int) {
 	dir := runBrief(t, "", verdict.ExitHeld)
-	t.Run("a byte was changed", func(t *testing.T) { changeBytes(t, dir) })
-	t.Run("a file is cut off", func(t *testing.T) { cutFiles(t, dir) })
+	t.Run("a byte was changed", func(t *testing.T) { changeBytes(t, dir, every) })
+	t.Run("a file is cut off", func(t *testing.T) { cutFiles(t, dir, every) })
 	t.Run("its reports are written again", func(t *testing.T) { writeAgain(t, dir) }) // the last: it does not put the file back
 }
 
 // changeBytes changes single bytes, as a disk error could.
-func changeBytes(t *testing.T, dir string) {
+func changeBytes(t *testing.T, dir string, every int) {
 	for name, flips := range damaged {
 		whole, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)
 		}
 		random := rand.New(rand.NewPCG(7, uint64(flips)))
-		for range flips {
+		for range flips / every {
 			at, mask := random.IntN(len(whole)), byte(1+random.IntN(255))
 			flipped := bytes.Clone(whole)
 			flipped[at] ^= mask
@@ -116,13 +128,13 @@ func changeBytes(t *testing.T, dir string) {
 }
 
 // cutFiles truncates files, as a full disk could.
-func cutFiles(t *testing.T, dir string) {
+func cutFiles(t *testing.T, dir string, every int) {
 	for name := range damaged {
 		whole, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, length := range lengths(len(whole)) {
+		for _, length := range lengths(len(whole), every) {
 			run, err := spoiled(t, dir, name, whole[:length])
 			neverClean(t, name, run, err)
 			if err == nil && run.Verdict.Exit() == verdict.ExitViolated {
@@ -133,9 +145,9 @@ func cutFiles(t *testing.T, dir string) {
 }
 
 // lengths returns 0, lengths close to the full size, and some between.
-func lengths(n int) []int {
+func lengths(n, every int) []int {
 	out := []int{0, 1, n - 1, n - 8, n - 30}
-	for i := range 20 {
+	for i := every; i < 20; i += every {
 		out = append(out, n*i/20)
 	}
 	return slices.DeleteFunc(out, func(l int) bool { return l < 0 || l >= n })

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http/httptest"
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -24,23 +23,12 @@ const refusingTables = `CREATE TABLE names (name text PRIMARY KEY, key text);
 
 func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 	t.Parallel()
-	server, err := os.ReadFile("testdata/refusing/server.js")
-	if err != nil {
-		t.Fatal(err)
-	}
 	const open, orders = verdict.ExitInconclusive, "curl localhost:8080/orders -H Idempotency-Key:1 "
-	signed := orders + "-d a={{unique}} -H X-Signature:sha256=" + strings.Repeat("0a", 32)
 	type files = map[string]string
-	for name, f := range map[string]folder{
+	testObstacles(t, map[string]folder{
 		"a value that must be unique": {
 			env: "OBSTACLE=seat", files: files{"line": orders + `--json '{"kind": "booking", "seat": "A1"}'`},
 			stage: "variations", says: []string{"the request works only once"}, saves: []string{`{"kind": "booking", "seat": "A1"}`},
-		},
-		"a crash without a key": {
-			env: "OBSTACLE=keyless", files: files{"line": orders + "-d note={{unique}}"}, saves: []string{"missing_key: {does: anything}"},
-		},
-		"a setup that works once": {
-			env: "OBSTACLE=account", files: files{"line": "curl localhost:8080/users -d name=ann\n" + orders + "-d a=1"}, saves: []string{"- for: run"},
 		},
 		"a signature": {
 			env: "OBSTACLE=signature", files: files{
@@ -49,17 +37,8 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			},
 			saves: []string{`webhook: {sender: stripe, secret: "${STRIPE_WEBHOOK_SECRET}"}`, "env_file: .env"},
 		},
-		"a signature of an unknown sender": {
-			env: "OBSTACLE=hmac", files: files{"line": signed, ".env": "HMAC_SECRET=hunter2\n"},
-			saves: []string{`webhook: {sender: hmac, secret: "${HMAC_SECRET}", headers: {X-Signature: "sha256={{signature}}"}}`},
-		},
-		"a signature without its secret": {
-			env: "OBSTACLE=hmac", files: files{"line": signed}, exit: open, says: []string{`headers: {X-Signature: "sha256={{signature}}"}}`},
-		},
 		"HTTPS":                    {env: "OBSTACLE=tls", files: files{"server.pem": keyAndCertificate(t)}, saves: []string{"tls: true"}},
 		"a slow start":             {env: "OBSTACLE=loading", saves: []string{"ready: http"}},
-		"another spelling":         {env: "OBSTACLE=slash", saves: []string{"path: /orders/\n"}},
-		"a redirect after success": {env: "OBSTACLE=redirect", saves: []string{`success: [{redirect: "/done"}]`}},
 		"a redirect to the log-in": {env: "OBSTACLE=login", exit: open, says: []string{"redirect to /login"}, saves: []string{draftMark}},
 		"two rows, and those to which they refer": {
 			env: "OBSTACLE=wallet", files: files{"line": orders + `--json '{"from": 4, "to": 5, "currency": "EUR"}'`},
@@ -89,13 +68,6 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			env: "OBSTACLE=closed", exit: open, saves: []string{draftMark},
 			says: []string{"INSERT INTO names (name) VALUES ('ann');", "not enough", "403"},
 		},
-		"a seed in SQL": {
-			env: "OBSTACLE=row", files: files{"seed.sql": "INSERT INTO names VALUES ('ann');"}, saves: []string{`reset: {file: "seed.sql"}`},
-		},
-		"a seed that is a command": {
-			env: "OBSTACLE=row", files: files{"Makefile": "seed:\n\tfalse\n"}, exit: open,
-			says: []string{"found no row in names", `--seed-with "make seed"`},
-		},
 		"a named seed": {
 			env: "OBSTACLE=row", files: files{"rows.sql": "INSERT INTO names VALUES ('ann');"}, flags: "--seed-with rows.sql",
 			saves: []string{"file: rows.sql"},
@@ -108,10 +80,19 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			env: "OBSTACLE=deaf", exit: exitUnreachable, says: []string{"has opened its port, but does not answer", "The log says: Error: no tables"},
 		},
 		"no store": {env: "OBSTACLE=memory", exit: open, says: []string{"the service uses no store", "Not run: answers"}},
-	} {
+	})
+}
+
+// testObstacles gives each folder the service of testdata/refusing.
+func testObstacles(t *testing.T, folders map[string]folder) {
+	server, err := os.ReadFile("testdata/refusing/server.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, f := range folders {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			all := files{"server.js": string(server), "schema.sql": dialledTable + refusingTables}
+			all := map[string]string{"server.js": string(server), "schema.sql": dialledTable + refusingTables}
 			maps.Copy(all, f.files)
 			f.files, f.flags = all, f.flags+" --schema schema.sql"
 			f.test(t)

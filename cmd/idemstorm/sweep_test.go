@@ -1,0 +1,32 @@
+//go:build live && sweep
+
+package main
+
+import "testing"
+
+func TestSweepOfScripts(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "testdata/sweep")
+}
+
+func TestSweepOfDamagedBytes(t *testing.T) {
+	t.Parallel()
+	damageRun(t, 1)
+}
+
+func TestSweepOfTheDemoWithTheWholeSuite(t *testing.T) {
+	t.Parallel()
+	newRunner(t).checkDemoWithoutSources(t, "idemstorm")
+}
+
+func TestSweepOfTheDemoWithAllExamples(t *testing.T) {
+	t.Parallel()
+	checkDemoSteps(t, `(?s)✗ POST /payments: two at once.*✗ POST /wallet/transfers: two different requests`, "one_request", "whole_api")
+}
+
+// These variants cover most cases and are quick to explore completely.
+func TestSweepOfReductionsThatHideNoOutcome(t *testing.T) {
+	t.Parallel()
+	explores(t, zooExploreFlags{runs: 1, checkReduction: true},
+		"retire-by-key", "hash-in-lookup-key")
+}

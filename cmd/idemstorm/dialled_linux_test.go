@@ -164,12 +164,14 @@ func TestAProjectWithComposeAndAProcfileNeedsOnlyACurlLine(t *testing.T) {
 	}}
 	shop.says = []string{"compose.yaml has postgres 9; the test uses the installed PostgreSQL", "Not run: migrate of db"}
 	shop.saves = []string{"port: 3000", "compose: api", "compose: db", `"db:5432": postgres`, `"cache:6379": redis`, "[node, server.js, work]"}
-	for mistake, exit := range map[string]int{"none": verdict.ExitHeld, "points": verdict.ExitViolated} {
-		t.Run(mistake, func(t *testing.T) {
+	for name, c := range map[string]folder{
+		"a worker that falls behind": {env: "LAGS=1", stage: "race", exit: verdict.ExitHeld},
+		"points":                     {env: "MISTAKE=points", stage: "explore", exit: verdict.ExitViolated},
+	} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := shop
-			f.env, f.exit = "LAGS=1 MISTAKE="+mistake, exit
-			f.stage = "race"
+			f.env, f.stage, f.exit = c.env, c.stage, c.exit
 			f.test(t)
 		})
 	}

@@ -25,7 +25,7 @@ const held = steady + `faults:
 func startHeldRun(t *testing.T) (cmd *exec.Cmd, out string, folders []string) {
 	t.Helper()
 	cmd, out = startRun(t, strings.Replace(held, "replicas: 2}", "replicas: 2, standby: asynchronous}", 1))
-	await(t, "the replication to be held", 60*time.Second, func() bool {
+	awaitEvery(t, 100*time.Millisecond, "the replication to be held", 60*time.Second, func() bool {
 		for _, p := range descendants(t, cmd.Process.Pid) {
 			if stopped(p.pid) {
 				return true

@@ -121,9 +121,10 @@ func TestASealedTestChangesNoFileOfTheUser(t *testing.T) {
 		"Files: protected", "(release in Procfile)", "the companion worker ends by itself",
 		"console in Procfile, which is not run", "backup in Procfile, which is not run", "Checked: orders.")
 	unchanged("a pass")
-	d.expect(t, beside+" BROKEN=1", []string{"--only", "race"}, 1, "orders")
+	brief := []string{"--only", "answers", "--time", "1h"}
+	d.expect(t, beside+" BROKEN=1", brief, 1, "orders")
 	unchanged("a failure")
-	d.expect(t, beside+" REPEATS=1", []string{"--only", "race"}, 5, "file parcels.txt")
+	d.expect(t, beside+" REPEATS=1", brief, 5, "file parcels.txt")
 	unchanged("a question")
 
 	served := filepath.Join(d.dir, "signs", "served")

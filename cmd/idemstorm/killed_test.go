@@ -72,7 +72,7 @@ func TestTheNextRunOnAServerDropsWhatAKilledOneLeft(t *testing.T) {
 	_ = killed.Wait()
 	awaitGone(t, family, 30*time.Second)
 
-	next := exec.Command(program(t, t.TempDir()), "run", "scope", "--seed", "1", "--out", t.TempDir(), "--quiet", "--dsn", given)
+	next := exec.Command(program(t, t.TempDir()), "run", scenarioFile(t, briefScenario), "--seed", "1", "--out", t.TempDir(), "--quiet", "--dsn", given)
 	said, err := next.CombinedOutput()
 	if err != nil || !strings.Contains(string(said), "dropped what killed runs had left on the server: idemstorm_run_") {
 		t.Errorf("%v: %s", err, said)
@@ -113,6 +113,16 @@ func databasesOf(t *testing.T, cluster *postgres.Cluster) []string {
 	return names
 }
 
+// fewBodies sends a few keys again, with other bodies.
+const fewBodies = `name: bodies
+summary: Other bodies under used keys.
+workload:
+  fixture: {users: 4, positions: 2, cash: "100000.00"}
+  phases:
+    - {name: bodies, shape: spellings, clients: 2, keys: 8, mix: {order: 1}, deadline: 30s, bound: 5m}
+invariants: [mismatch-rejected]
+`
+
 // A run cleans up after success, after a violation, and after a failed start.
 func TestNothingIsLeftOfARunThatEndsByItself(t *testing.T) {
 	t.Parallel()
@@ -124,8 +134,8 @@ func TestNothingIsLeftOfARunThatEndsByItself(t *testing.T) {
 		arguments []string
 		code      int
 	}{
-		"success":          {[]string{"postgres-crash"}, verdict.ExitHeld},
-		"violation":        {[]string{"body-mismatch", "--variant", "no-body-hash"}, verdict.ExitViolated},
+		"success":          {[]string{"postgres-crash", "--rate", "20"}, verdict.ExitHeld},
+		"violation":        {[]string{scenarioFile(t, fewBodies), "--variant", "no-body-hash"}, verdict.ExitViolated},
 		"a failing set-up": {[]string{"race", "--target", ends}, verdict.ExitUnreachable},
 	} {
 		t.Run(name, func(t *testing.T) {

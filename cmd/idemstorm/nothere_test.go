@@ -30,8 +30,8 @@ func TestAScenarioThatCannotBeRunHereIsInconclusiveAndTheOthersRun(t *testing.T)
 		text, _ := cmd.CombinedOutput()
 		return cmd.ProcessState.ExitCode(), string(text)
 	}
-	code, said := run("postgres-disk", "scope", "pgbouncer")
-	if code != verdict.ExitInconclusive || !strings.Contains(said, "✓ scope ") {
+	code, said := run("postgres-disk", scenarioFile(t, briefScenario), "pgbouncer")
+	if code != verdict.ExitInconclusive || !strings.Contains(said, "✓ brief ") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	for scenario, why := range map[string]string{"postgres-disk": "not possible with --dsn", "pgbouncer": "subject.pgbouncer: not possible with --dsn"} {

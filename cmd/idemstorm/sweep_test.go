@@ -2,7 +2,12 @@
 
 package main
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/target/zoo"
+)
 
 func TestSweepOfScripts(t *testing.T) {
 	t.Parallel()
@@ -29,4 +34,13 @@ func TestSweepOfReductionsThatHideNoOutcome(t *testing.T) {
 	t.Parallel()
 	explores(t, zooExploreFlags{runs: 1, checkReduction: true},
 		"retire-by-key", "hash-in-lookup-key")
+}
+
+// One variant stands for all that the same search convicts by the same invariant.
+func TestSweepOfSearchesAndInvariants(t *testing.T) {
+	t.Parallel()
+	kindOf := func(v zoo.Variant) string {
+		return fmt.Sprint(v.Explore.Case, v.Explore.Faults, v.ExplorationInvariant())
+	}
+	explores(t, zooExploreFlags{runs: 1}, firstOfEachKind(zoo.All, kindOf)...)
 }

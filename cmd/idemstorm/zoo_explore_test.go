@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,21 +25,24 @@ func explores(t *testing.T, f zooExploreFlags, names ...string) {
 	}
 }
 
-// One variant stands for all that the same search convicts by the same invariant; make zoo explores the others, too. That each search finds the same
+// One variant stands for all that the same search convicts; make zoo explores the others, too. That each search finds the same
 // counterexample is tested in harness, and for an order and a failure by the script explore.
-func TestExplorationConvictsVariantsOfEachKind(t *testing.T) {
+func TestEachKindOfSearchConvictsAVariant(t *testing.T) {
 	t.Parallel()
-	var names []string
-	seen := map[string]bool{}
-	for _, v := range zoo.All {
-		if v.Explore == nil || v.Explore.Requests > 2 { // a third request makes a search ten times as long
-			continue
-		}
-		kind := fmt.Sprint(v.Explore.Case, v.Explore.Faults, v.ExplorationInvariant())
-		if !seen[kind] {
-			names = append(names, v.Name)
-		}
-		seen[kind] = true
-	}
+	short := slices.DeleteFunc(slices.Clone(zoo.All), func(v zoo.Variant) bool { return v.Explore != nil && v.Explore.Requests > 2 })
+	names := firstOfEachKind(short, func(v zoo.Variant) string { return fmt.Sprint(v.Explore.Case, v.Explore.Faults, v.Explore.Replayed) })
+	names = append(names, "credential-in-record", "no-replay-audit") // they need evidence that the others do not
 	explores(t, zooExploreFlags{runs: 1}, names...)
+}
+
+// firstOfEachKind names variants that can be explored.
+func firstOfEachKind(variants []zoo.Variant, kindOf func(zoo.Variant) string) (names []string) {
+	seen := map[string]bool{}
+	for _, v := range variants {
+		if v.Explore != nil && !seen[kindOf(v)] {
+			names = append(names, v.Name)
+			seen[kindOf(v)] = true
+		}
+	}
+	return names
 }

@@ -33,14 +33,15 @@ $(BIN): $(SOURCES)
 build: $(BIN) ## build bin/idemstorm
 
 # Without the paths of this folder in them, compiled packages and the results of linters also serve other clones and worktrees.
-export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
+# No program here keeps its tables for debuggers, and without them packages compile and link faster.
+export GOFLAGS := $(strip $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
 
-# Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
+# Nearly every test with the tag live starts servers, and waits for them now and then. Two packages more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-# The first one runs every cases.yaml, with as many cases at a time as there are packages.
+# The first one runs every cases.yaml.
 SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/internal/live ./cmd/bench ./target/cases/services \
   ./target/published/examples ./target/samples/api ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
-PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
 TEST = $(GO) test -vet=off -timeout 3h
@@ -55,6 +56,14 @@ GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnly
 # Removes packages from a list of import paths.
 without = grep -vxFf <($(GO) list $(1))
 
+# Lists the packages that have more test files with the first tags than with the second.
+packages-with = $$($(call test-files,$(1)) | grep -vxFf <($(call test-files,$(2))) | cut -d ' ' -f 1)
+test-files = $(GO) list -tags '$(1)' -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+comma := ,
+
+# Most tests take less time than linking their program. So a package with live tests has one program, which make test-all runs.
+LIVE = $(call packages-with,live,)
+
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
 $(BIN) test test-all check mistakes consumers: export GOGC ?= 400
 
@@ -64,12 +73,12 @@ test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temp
 TAGS := smoke,live,mongo,bars,large,sweep
 
 .PHONY: test
-test: ## the main jobs on PostgreSQL, and the tests that need only Go
+test: ## the main jobs on PostgreSQL, and the packages that need only Go
 	@bash cmd/scripts/need-postgres
 	@$(COMPILING)
 	@$(GO) list -export ./cmd/idemstorm > /dev/null # compiles once what the three commands below share
-	@$(MAKE) --no-print-directory -j3 smoke rows unit
-	@echo "Passed. The linters, and the tests with other servers and languages, take up to an hour: make test-all"
+	@$(MAKE) --no-print-directory -j3 smoke rows unit LATER="$$(echo $(LIVE))"
+	@echo "Passed. The linters, and the packages that need servers and other languages, take over 20 minutes: make test-all"
 
 .PHONY: smoke rows unit
 smoke:
@@ -79,7 +88,7 @@ rows:
 	$(TEST) -run '^TestVerdicts$$/./^row$$/^new-key$$' $(QUICK)
 
 unit:
-	$(TEST) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES)))
+	$(TEST) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES) $(LATER)))
 
 .PHONY: test-all
 test-all: vet ## lint, and all other tests of CI; installs missing servers
@@ -88,7 +97,6 @@ test-all: vet ## lint, and all other tests of CI; installs missing servers
 	@bash cmd/scripts/need-frameworks
 	@bash cmd/scripts/need-axe
 	@rm -f $(NOT_RUN)
-	@$(MAKE) --no-print-directory -j2 stages guards
 	@$(MAKE) --no-print-directory -j2 live-tests alongside
 	@$(MAKE) --no-print-directory not-run
 
@@ -106,25 +114,20 @@ not-run:
 stages: ### the whole stages of idemstorm test, on a shop in memory; part of make test-all
 	$(TEST) -tags live $(QUICK)
 
-# Lists the packages that have more test files with the first tags than with the second.
-packages-with = $$($(call test-files,$(1)) | grep -vxFf <($(call test-files,$(2))) | cut -d ' ' -f 1)
-test-files = $(GO) list -tags '$(1)' -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
-comma := ,
-
 TIMES := bin/test-times
 
 .PHONY: live-tests
 live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
-	@live=$$(echo "$(call packages-with,live,)" | $(call without,$(QUICK))); \
+	@live=$$(echo "$(LIVE)" | $(call without,$(QUICK))); \
 	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
 	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
 
-# These wait more than they compute: they run beside the other tests, one after another.
+# These run beside the other tests, one after another.
 .PHONY: alongside
 alongside:
-	@$(MAKE) --no-print-directory staticcheck vet-macos mysql-protocol mongo race-core
+	@$(MAKE) --no-print-directory stages mysql-protocol mongo race-core guards staticcheck vet-macos
 
 .PHONY: mysql
 mysql: mysql-protocol ### what the other tests do with MariaDB, with MySQL's own server
@@ -207,7 +210,8 @@ sweeps: ### the whole tests in Go that CI leaves out: sweeps over frameworks, li
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium
 	@bash cmd/scripts/need-frameworks
-	$(TEST) -tags live,sweep -count 1 -p 2 -parallel 2 -run '^TestSweep' $(call packages-with,live$(comma)sweep,live)
+	swept=$(call packages-with,live$(comma)sweep,live); \
+	  $(TEST) -tags live,sweep -count 1 -p 2 -parallel 2 -run '^TestSweep' $$swept
 
 .PHONY: zoo
 zoo: $(BIN) ### run every broken variant, and every mistake of target/cases/services, against the scenario that must catch it

@@ -56,7 +56,7 @@ func TestSomeCommandRunsEachBuildTag(t *testing.T) {
 	for file, needs := range taggedTests(t) {
 		runs := func(command []string) bool {
 			tags, args := command[1], strings.Fields(strings.ReplaceAll(command[2], ";", " "))
-			return builds(needs, tags) && (slices.Contains(args, "./"+path.Dir(file)) || slices.Contains(args, "$$live"))
+			return builds(needs, tags) && (slices.Contains(args, "./"+path.Dir(file)) || slices.Contains(args, "$$live") || slices.Contains(args, "$$swept"))
 		}
 		if !slices.ContainsFunc(commands, runs) {
 			t.Errorf("no command of the Makefile runs %s, which needs %s", file, needs)

@@ -54,7 +54,7 @@ GUARD_OF_NAMES := ./cmd/internal/apiguard
 GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyPackageRerunDecidesThatAStageRunsAgain
 
 # Removes packages from a list of import paths.
-without = grep -vxFf <($(GO) list $(1))
+without = grep -vxFf <($(GO) list -e $(1))
 
 # Lists the packages that have more test files with the first tags than with the second.
 packages-with = $$($(call test-files,$(1)) | grep -vxFf <($(call test-files,$(2))) | cut -d ' ' -f 1)

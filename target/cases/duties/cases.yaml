@@ -35,7 +35,7 @@ cases:
     with: {curl: "curl -X POST localhost:3000/loans/4/pay"}
     cases:
       - {name: a spare draft is no execution, sets: rules, env: {BROKEN: ""}, exit: 0, says: "Tried: a retry"}
-      - {name: a second confirmed payment is one, env: {BROKEN: 1}, exit: 1, says: /confirm}
+      - {name: a second confirmed payment is one, env: {BROKEN: 1}, exit: 1, says: "2 calls of POST /v1/payment_intents/{id1}/confirm"}
   - name: retries of a call do not hide a lost answer
     sets: rules
     env: {BROKEN: ""}

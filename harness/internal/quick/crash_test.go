@@ -162,7 +162,7 @@ func TestASlowHeartbeatIsNoPartOfTheWork(t *testing.T) {
 
 func TestCrashPointsEndOnceTheServiceRefusesAllNewRequests(t *testing.T) {
 	t.Parallel()
-	x := open(t, harness.ExploreOptions{Target: describe(t, "runs-out", orders+"recovers_within: 1s\n")})
+	x := open(t, harness.ExploreOptions{Target: describe(t, "runs-out at "+t.TempDir()+"/no-funds", orders)})
 	got, err := x.Crash(t.Context(), harness.CrashOptions{Faults: append(slices.Clone(cuts), "cut-in-flight")})
 	if err == nil || !strings.Contains(err.Error(), "has stopped executing new requests: one was answered 402") {
 		t.Errorf("%v, after the crash points %q", err, pointsOf(got))

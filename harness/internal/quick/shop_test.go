@@ -95,6 +95,11 @@ func runShop() {
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), withMemory(os.Getenv("MEMORY"), http.DefaultServeMux))))
 }
 
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
 func command(verb memory.Verb, table, id string, row any) memory.Command {
 	c := memory.Command{Verb: verb, Table: table, ID: id}
 	if row != nil {
@@ -117,7 +122,8 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 			return http.StatusInternalServerError, err.Error(), nil
 		}
 	}
-	if s.mistake == "runs-out" && s.notes.Load() > 0 { // after its first error
+	noFunds, runsOut := strings.CutPrefix(s.mistake, "runs-out at ") // a file, so that a restart brings no funds back
+	if runsOut && exists(noFunds) { // after its first error
 		_, _ = s.rows.Do(command(memory.Get, "keys", key, nil))
 		return http.StatusPaymentRequired, "no funds", nil
 	}
@@ -151,8 +157,8 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	}
 	for _, commands := range steps {
 		reply, err := s.rows.Do(commands...)
-		if err != nil && s.mistake == "runs-out" {
-			s.notes.Add(1)
+		if err != nil && runsOut {
+			err = errors.Join(err, os.WriteFile(noFunds, nil, 0o600))
 		}
 		if err != nil && s.mistake == "refuses-after-error" {
 			return http.StatusBadRequest, "declined", nil

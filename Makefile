@@ -88,7 +88,7 @@ rows:
 	$(TEST) -run '^TestVerdicts$$/./^row$$/^new-key$$' $(QUICK)
 
 unit:
-	$(TEST) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES) $(LATER)))
+	$(TEST) -p $(PACKAGES) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES) $(LATER)))
 
 .PHONY: test-all
 test-all: vet ## lint, and all other tests of CI; installs missing servers

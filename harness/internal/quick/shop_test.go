@@ -122,8 +122,9 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 			return http.StatusInternalServerError, err.Error(), nil
 		}
 	}
-	noFunds, runsOut := strings.CutPrefix(s.mistake, "runs-out at ") // a file, so that a restart brings no funds back
-	if runsOut && exists(noFunds) { // after its first error
+	// Its first error uses the funds up. A file says so, or a restart would bring them back.
+	noFunds, runsOut := strings.CutPrefix(s.mistake, "runs-out at ")
+	if runsOut && exists(noFunds) {
 		_, _ = s.rows.Do(command(memory.Get, "keys", key, nil))
 		return http.StatusPaymentRequired, "no funds", nil
 	}

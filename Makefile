@@ -64,6 +64,9 @@ comma := ,
 # Most tests take less time than linking their program. So a package with live tests has one program, which make test-all runs.
 LIVE = $(call packages-with,live,)
 
+# The tests of the benchmarks' parts wait for make test-all too. make test runs a whole benchmark.
+BENCH_PARTS := ./cmd/bench/... ./harness/bench/... ./harness/internal/growth
+
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
 $(BIN) test test-all check mistakes consumers: export GOGC ?= 400
 
@@ -77,7 +80,7 @@ test: ## the main jobs on PostgreSQL, and the packages that need only Go
 	@bash cmd/scripts/need-postgres
 	@$(COMPILING)
 	@$(GO) list -export ./cmd/idemstorm > /dev/null # compiles once what the three commands below share
-	@$(MAKE) --no-print-directory -j3 smoke rows unit LATER="$$(echo $(LIVE))"
+	@$(MAKE) --no-print-directory -j3 smoke rows unit LATER="$$(echo $(LIVE)) $(BENCH_PARTS)"
 	@echo "Passed. The linters, and the packages that need servers and other languages, take over 20 minutes: make test-all"
 
 .PHONY: smoke rows unit
@@ -120,7 +123,7 @@ TIMES := bin/test-times
 live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
 	@live=$$(echo "$(LIVE)" | $(call without,$(QUICK))); \
-	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
+	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live $(BENCH_PARTS)
 	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
 

@@ -9,5 +9,5 @@ import (
 
 func TestSweepTheCostOfAnAPI(t *testing.T) {
 	dir := project(t, "../../target/samples/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
-	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1200) // as on two cores
+	expectAtMost(t, count(t, dir, 0), 6, 1300)
 }

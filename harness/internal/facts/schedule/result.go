@@ -48,6 +48,8 @@ type Result struct {
 
 	// Rounds says in a sentence what happens in each round, if Schedules counts rounds instead of a search.
 	Rounds string `json:"rounds,omitempty"`
+	// Likeliest says that only the likeliest races were played, and no bound was explored. A later stage plays the others.
+	Likeliest bool `json:"likeliest,omitempty"`
 	// Stalled says that each round has held a request until a retry had taken its key over.
 	Stalled bool `json:"stalled,omitempty"`
 

@@ -53,6 +53,7 @@ const (
 type Stage struct {
 	Name      string        `json:"name"`
 	Route     string        `json:"route,omitempty"` // in a test of several
+	Tier      Tier          `json:"tier,omitempty"`  // in which it runs
 	Took      time.Duration `json:"took_ns"`
 	Cost      cost.Cost     `json:"cost,omitzero"`
 	NotRun    string        `json:"not_run,omitempty"`     // why it did not begin

@@ -111,7 +111,7 @@ func TestAFailedCrashPointCountsOnlyWithTheLauncher(t *testing.T) {
 			must(0, os.Remove(filepath.Join(dir, "Procfile")))
 			saved := count(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
 			if exit == 1 {
-				// Three servers and two kills. The failed kill is repeated without the spare server.
+				// Three servers and two kills.
 				// Then come the servers and one kill with the shell; the whole stage would need two more.
 				expectAtMost(t, saved, 10, 170)
 			}

@@ -7,9 +7,6 @@ const credit = (key, amount) => pool.query(`WITH paid AS (
     ON CONFLICT (key) DO UPDATE SET paid = true WHERE NOT orders.paid RETURNING amount)
   UPDATE accounts SET balance = balance + paid.amount FROM paid WHERE id = 1`, [key, amount])
 
-// After a start of 2 s, crash points go on in a spare server. A busy machine makes any start that slow, now and then.
-const startSlowly = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000)
-
 const mistakes = {
   // A retry finds the order, and does not queue its job.
   'lost-job'() {
@@ -22,7 +19,6 @@ const mistakes = {
   },
   // A retry finds the order, and does not pay it. With "alone", it does so only if no shell has started it.
   unpaid() {
-    if (process.argv[3] !== 'alone') startSlowly() // its starts are counted
     const hasShell = require('fs').readFileSync(`/proc/${process.ppid}/comm`, 'utf8') === 'sh\n'
     serve(async (key, amount) => {
       await save(`draft of ${key}`, amount) // a kill after this does no harm
@@ -42,7 +38,6 @@ const mistakes = {
   },
   // A start takes the latest order for unpaid. Only a kill after the last commit shows that.
   async forgets() {
-    startSlowly() // a slow start must not hide the mistake
     await pool.query('UPDATE orders SET paid = false WHERE key = (SELECT key FROM orders ORDER BY xmin::text::int DESC LIMIT 1)')
     serve((key, amount) => save(key, amount).then(() => credit(key, amount)))
   },

@@ -114,18 +114,6 @@ func TestRowsThatNoRetryWritesAreMissedAtACrashPoint(t *testing.T) {
 	}
 }
 
-// The second kill leaves a spare server starting. The controls that confirm its finding must wait for that server.
-func TestAFindingIsConfirmedWhileASlowServerStarts(t *testing.T) {
-	t.Parallel()
-	slow := "sh, -c, 'sleep 4; exec " + built(t, "transfers") + "'"
-	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", slow, "MODE: none", "MODE: books-later")
-	x := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor})
-	got, err := x.Crash(t.Context(), harness.CrashOptions{Faults: []string{"kill-server"}, First: true, ByClass: true})
-	if err != nil || got.Violating != 1 || len(got.Open) > 0 {
-		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
-	}
-}
-
 // A retry that comes to the same process may be answered from its memory, and a success may only be a promise to save the work later.
 func TestWhatOnlyTheProcessKnowsIsLostAtACrashPoint(t *testing.T) {
 	t.Parallel()

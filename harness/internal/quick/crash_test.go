@@ -119,12 +119,6 @@ func TestHalfAnExecutionDoesNotPassIfNoRowShowsItsKey(t *testing.T) {
 	test(t, describe(t, "hidden-half", orders+refuses), "crash-points").wants(t, verdict.ExitInconclusive) // the half may be a claim
 }
 
-func TestACrashPointThatRunsAgainAfterASlowStartIsSavedOnce(t *testing.T) {
-	t.Parallel()
-	shop := load(t, newest+orders, "MISTAKE: none-after-a-look, STARTS_IN: '{{data_dir}}'")
-	test(t, shop, "crash-points").wants(t, verdict.ExitHeld)
-}
-
 func TestEachWriteToSQLiteFailsOnce(t *testing.T) {
 	t.Parallel()
 	for mistake, c := range map[string]struct {

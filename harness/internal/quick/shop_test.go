@@ -91,7 +91,6 @@ func runShop() {
 	http.HandleFunc("POST /checkout", s.checkOut)
 	http.HandleFunc("POST /carts", s.fillCart)
 	http.HandleFunc("POST /visits", s.visit)
-	startSlowly()
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), withMemory(os.Getenv("MEMORY"), http.DefaultServeMux))))
 }
 
@@ -240,7 +239,7 @@ func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	if s.mistake == "fails-retries" {
 		return http.StatusInternalServerError, "duplicate key", err
 	}
-	if s.mistake == "rejects-retries" || anotherStarts() {
+	if s.mistake == "rejects-retries" {
 		return http.StatusBadRequest, "the reference must be unique", err
 	}
 	if s.mistake == "refuses-retries" || s.mistake == "two-commits-and-refusals" || s.mistake == "hidden-half" {

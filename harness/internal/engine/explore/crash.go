@@ -106,7 +106,7 @@ type CrashPlan struct {
 	Refresh func(context.Context) error
 	// Fill is the time in all after which the last round of a long request ends; default two minutes.
 	Fill time.Duration
-	// Starting reports whether a fault with a Strike would wait for a start. Then another point runs first. It may be nil.
+	// Starting has no effect: each kill waits for its start.
 	Starting func() bool
 	// Sample ends the last round after half of Fill, if it could not be completed within Fill.
 	Sample bool

@@ -112,15 +112,6 @@ func oneForFurtherSteps(points, earlier []plannedPoint) (kept []plannedPoint) {
 	return kept
 }
 
-// bringForward moves the first point without a Strike to the front. The others keep their order.
-func bringForward(points []plannedPoint) {
-	if at := slices.IndexFunc(points, func(p plannedPoint) bool { return p.fault.Strike == nil }); at > 0 {
-		p := points[at]
-		copy(points[1:], points[:at])
-		points[0] = p
-	}
-}
-
 // byClass runs the crash points in rounds.
 func (c *crash) byClass(stopped context.Context) error {
 	ctx, end := linger.Past(stopped)
@@ -161,12 +152,8 @@ func (c *crash) byClass(stopped context.Context) error {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d kills were left out: between two durable effects, all leave the same state", same))
 	}
 	var restBegan time.Time
-	for i := range points {
+	for i, p := range points {
 		left := len(points) - i
-		if left > len(plan[restRound]) && c.plan.Starting != nil && c.plan.Starting() {
-			bringForward(points[i : len(points)-len(plan[restRound])])
-		}
-		p := points[i]
 		fills := c.fills && left <= len(plan[restRound])
 		if left == len(plan[restRound]) {
 			restBegan = time.Now()

@@ -26,19 +26,6 @@ func TestEachStepGetsAFaultBeforeAnyGetsASecond(t *testing.T) {
 	}
 }
 
-func TestAPointWithoutAKillRunsWhileAServerStarts(t *testing.T) {
-	kill := Fault{Strike: func(context.Context) error { return nil }}
-	points := []plannedPoint{{fault: kill, step: 0}, {fault: kill, step: 1}, {step: 2}, {step: 3}}
-	bringForward(points)
-	var got []int
-	for _, p := range points {
-		got = append(got, p.step)
-	}
-	if !slices.Equal(got, []int{2, 0, 1, 3}) {
-		t.Error(got)
-	}
-}
-
 func TestTheLastRoundEndsEarlyOnlyIfItCannotBeCompleted(t *testing.T) {
 	c := crash{plan: CrashPlan{Fill: 100 * time.Second}}
 	for _, want := range []struct {

@@ -29,7 +29,7 @@ func (x *crashRun) endBackoff() (begins func()) {
 	}
 	judged := x.observer.Active() && x.parked == 0
 	if x.bed.Target.Consumes() && x.stage.ActingProcess() == nil && judged && b.grows(x.bed.StartTook()) {
-		x.hung = schedule.AddNew(x.hung, x.serving)
+		x.hung = schedule.AddNew(x.hung, 0)
 	}
 	return func() { b.began = time.Now() }
 }

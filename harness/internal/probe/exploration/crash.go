@@ -103,6 +103,9 @@ type crashRun struct {
 	recovered time.Duration // see noteRecovery
 	sessions  sync.Map      // the process that has the session, by key; see noteSession
 
+	startChecked bool  // a killed server has started again
+	startFailed  error // of that start
+
 	madeUpFor [][]effect.Place // see retryUnlessItHides
 }
 
@@ -218,7 +221,6 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
 		Short:    o.short,
-		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			if err := x.repeatForWait(); err != nil {
@@ -230,10 +232,6 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
 				return outcome, err
-			}
-			if x.startSkipped && errors.Is(err, explore.ErrRepeat) {
-				x.findings.Withdraw()
-				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}
 			if outcome.Breaks("recovers") {
 				x.stuck.Store(true)
@@ -265,7 +263,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		},
 		Settle: func(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
 			x.stage.PauseJobs(ctx) // they have gone on if the repair took long
-			if plays = x.awaitSpareFor(ctx, c, plays); x.stuck.Load() {
+			if x.stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
 			plays = x.awaitClaim(ctx, c, plays)

@@ -41,9 +41,6 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if hasLostSession() { // that explains any error too
 		return schedule.Outcome{}, ctx.Err()
 	}
-	if err == nil && x.startSkipped && len(judged.Violated) > 0 { // it does not count, so its facts must not be saved
-		err = explore.ErrRepeat
-	}
 	if err == nil {
 		p.outcome.Violated = x.keepSchedule(p.facts, judged)
 	}

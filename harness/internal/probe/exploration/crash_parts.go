@@ -28,7 +28,7 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 	if c.Progress = shared.count; parts > 1 {
 		c.claim = shared.claim
 	}
-	if parts > 2 && !c.Cross { // the others take the place of a spare server
+	if parts > 2 && !c.Cross { // each has only one server for the requests
 		o.Requests = 1
 	}
 	results, opening, errs := make([]schedule.CrashResult, parts), make([]error, parts), make([]error, parts)

@@ -46,7 +46,6 @@ func (x *crashRun) killsOnlyInside(o CrashOptions) bool {
 func (x *crashRun) killsOfRequest(ctx context.Context, hasInner bool) (outer explore.OuterKills, err error) {
 	owes := x.opts.series.OwesRestart
 	outer.AfterLast = !x.known.Snapshot().Serving.SilentStart && (owes == nil || owes())
-	x.spareAllowed = x.spareAllowed && !outer.AfterLast // the retry must follow that start, however long it takes
 	if hasInner {
 		err = x.verifier.VerifyRestart(ctx)
 	}
@@ -116,5 +115,5 @@ func (x *crashRun) handOver(ctx context.Context) error {
 // strikesOneServer reports whether the faults have left the other servers alone.
 func (x *crashRun) strikesOneServer(o CrashOptions) bool {
 	runsJobs := slices.ContainsFunc(x.stage.Jobs(), func(job *explore.Job) bool { return job.Kind == serverKind && job.Works })
-	return x.isShort() && (o.Replayed || x.killsOnlyInside(o) && !runsJobs && !x.spareInUse)
+	return x.isShort() && (o.Replayed || x.killsOnlyInside(o) && !runsJobs)
 }

@@ -24,7 +24,7 @@ func (x *crashRun) killStore(d store.Driver) explore.Fault {
 			if killed = store.As[store.Killer](to); err != nil {
 				return err
 			}
-			return errors.Join(x.awaitSpare(), killed.Kill())
+			return killed.Kill()
 		},
 		Heal: func(ctx context.Context) error {
 			if killed == nil { // it has not started

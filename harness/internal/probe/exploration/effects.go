@@ -97,9 +97,6 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 
 // prepareControl implements controls.Prepare. The server processes take turns, and so do the requests of the case.
 func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) (controls.Request, error) {
-	if err := x.awaitSpare(); err != nil {
-		return controls.Request{}, err
-	}
 	var c explore.Case
 	if err := x.prepareCase(&c)(ctx); err != nil {
 		return controls.Request{}, err

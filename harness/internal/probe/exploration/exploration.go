@@ -426,7 +426,7 @@ func (x *Exploration) client(n int) *explore.Client {
 	if x.opts.OneProcess {
 		return x.clients[0]
 	}
-	return x.clients[n+x.serving]
+	return x.clients[n]
 }
 
 // System makes a scenario ready for explore.Search and replays.

@@ -29,8 +29,6 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 			progress(before+done, planned)
 		}
 	}
-	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs() && !x.ops.Traits().Exclusive
-	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	ofServer := plan
 	if x.known.Snapshot().LosesSetup {
 		ofServer.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Fatal })
@@ -42,7 +40,6 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		ofServer = explore.WithInnerKills(ofServer, x.killsOfRequest)
 	}
 	result, err := x.stage.Crash(ctx, s, ofServer)
-	err = errors.Join(err, x.awaitSpare())
 	if err == nil && ctx.Err() == nil { // the next stage may take these processes
 		err = x.warmPostponed(ctx)
 	}
@@ -150,7 +147,7 @@ func (x *supervisor) struck() (*target.Replica, *explore.Process) {
 			return process, p
 		}
 	}
-	return x.bed.Replicas[x.serving], x.gated[x.serving+1]
+	return x.bed.Replicas[0], x.gated[1]
 }
 
 func (x *supervisor) killStruck(context.Context) error {
@@ -182,4 +179,15 @@ func (x *crashRun) restartStruck(ctx context.Context) error {
 		gated.AwaitStep(ctx, began, answeredWithin)
 	}
 	return x.warmStruck(ctx, warmUps)
+}
+
+// restartServer starts the server that was killed. The first such start is checked for what it changes.
+func (x *crashRun) restartServer(ctx context.Context) error {
+	start := x.bed.Replicas[0].Start
+	if x.startChecked {
+		return start(ctx)
+	}
+	x.startChecked = true
+	x.startFailed = x.verifier.CheckStart(ctx, start)
+	return x.startFailed
 }

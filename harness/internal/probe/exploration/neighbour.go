@@ -29,7 +29,7 @@ func (x *crashRun) besideMessage(ctx context.Context) explore.Fault {
 		Name: BesideMessage, Story: "a later message reaches the same consumer, and then the connection breaks",
 		Action: wire.Action{Verb: wire.CutBefore},
 		Freeze: func() error {
-			x.gated[x.serving+1].SetOwner(explore.Unowned)
+			x.gated[1].SetOwner(explore.Unowned)
 			waiting, done := context.WithTimeout(ctx, takenWithin+3*x.known.Snapshot().Serving.RequestTook)
 			go func() { // Heal waits for it
 				defer done()
@@ -43,7 +43,7 @@ func (x *crashRun) besideMessage(ctx context.Context) explore.Fault {
 			if x.opts.OneProcess {
 				owner = explore.Shared
 			}
-			x.gated[x.serving+1].SetOwner(owner)
+			x.gated[1].SetOwner(owner)
 			return cmp.Or(err, x.warmPool(ctx))
 		},
 	})

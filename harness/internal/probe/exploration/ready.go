@@ -19,8 +19,7 @@ import (
 // supervisor keeps the processes of the service running.
 type supervisor struct {
 	*system
-	restarting sync.Mutex // keys may settle side by side
-	spare
+	restarting   sync.Mutex      // keys may settle side by side
 	crashes      []verdict.Crash // of the server processes, without a fault
 	restarts     int             // of servers that had exited by themselves
 	hung         []int           // servers, from 0, that serve no more after a fault
@@ -69,7 +68,7 @@ func (x *Exploration) restartForRetry(ctx context.Context) {
 // an open transaction.
 func (x *Exploration) replaceServers(ctx context.Context) error {
 	for n, replica := range x.bed.Replicas {
-		if !replica.IsChild() || x.isStarting(replica.Number) {
+		if !replica.IsChild() {
 			continue
 		}
 		_ = replica.Kill() // it may have ended
@@ -84,9 +83,6 @@ func (x *supervisor) restartIfExited(ctx context.Context, processes ...*target.R
 	x.restarting.Lock()
 	defer x.restarting.Unlock()
 	for _, replica := range processes {
-		if x.isStarting(replica.Number) {
-			continue
-		}
 		if replica.IsChild() {
 			status, _ := replica.ExitStatus()
 			x.belowWatcher = x.belowWatcher || status.Code < 0 && status.Signal == ""
@@ -271,8 +267,8 @@ func (x *Exploration) reviveHung(ctx context.Context) error {
 // reviveDamaged starts the servers again that succeed without a part of their work, as one does that never reconnects
 // to its queue. Controls on such a server would make the loss look usual.
 func (x *Exploration) reviveDamaged(ctx context.Context) error {
-	if err := x.awaitSpare(); err != nil || !x.observer.Active() {
-		return err
+	if !x.observer.Active() {
+		return nil
 	}
 	for n, client := range x.clients {
 		if x.verifier.LeavesWorkOut(ctx, x.plain(client, nil)) {

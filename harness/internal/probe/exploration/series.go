@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
@@ -170,6 +171,9 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 	}
 	return pool.Struck
 }
+
+// slowStart is the time from which a start costs more than putting the data back.
+const slowStart = 2 * time.Second
 
 // stateAfterPairs puts the data back if it can. Under new keys, a later finding then costs its whole stage again. That
 // pays if starts are slow, or if a request has only one durable effect, so that no crash can leave it half done.

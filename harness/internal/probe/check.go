@@ -30,11 +30,15 @@ var checkProbe = Probe{
 
 func (t *Test) checkTarget(ctx context.Context, turn Turn) (Outcome, error) {
 	l, repaired := preflight.Listener{Idle: t.Route.Idle}, false
-	if t.Repaired != nil {
-		l.Failed = t.SetupFailed
-		l.Repaired = func(repairs []preflight.Repair) {
-			repaired = true
-			t.Repaired(repairs)
+	l.Repaired = func(repairs []preflight.Repair) {
+		repaired = true
+		turn.Repair(repairs)
+	}
+	if t.SetupFailed != nil {
+		l.Failed = func(f preflight.Failure) {
+			if t.SetupFailed(f) {
+				turn.offer()
+			}
 		}
 	}
 	out, err := t.check(ctx, turn, l)
@@ -56,7 +60,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	of, dir, known := turn.Target, turn.Dir, turn.Known
 	var controls *preflight.Controls
 	fits := true
-	l.Replay = t.Route.Replay
+	l.Replay, l.Start = t.Route.Replay, t.start
 	l.HasScheduler = t.Scheduler
 	l.MayDecide = t.Short && t.Searches && !t.All && len(of.Accept) == 0 && !t.Route.MayRepeat
 	l.Propose = func(preflight.Proposal) {}

@@ -26,6 +26,12 @@ var crashPointsProbe = Probe{Kind: combined.Crashes, Plan: planCrashPoints, Judg
 
 func planCrashPoints(t *Test) ([]Stage, error) {
 	stages := []Stage{{Name: CrashPoints, Demand: Crashes, Run: t.tryCrashPoints, Spares: 0.25, LeftOut: t.whyNotStarted()}}
+	if t.Short {
+		kills := stages[0]
+		kills.Name = combined.Kills
+		stages[0].Run, stages[0].Spares = t.tryFirstPoints, 0
+		stages = append(stages, kills)
+	}
 	if of := t.Target; (of.Version >= 4 || of.Rewind != "") && !of.Consumes() && !of.Running() { // a consumer gets outages
 		stages = append(stages, Stage{Name: "fail-open", Demand: Crashes, Run: t.tryFailingLookups, Needs: CrashPoints})
 	}
@@ -37,6 +43,18 @@ func (t *Test) tryFailingLookups(ctx context.Context, turn Turn) (Outcome, error
 	return t.crashAs(ctx, turn, exploration.FailingLookups())
 }
 
+// lastCrashes names the stage after which all usual crash points have run.
+func (t *Test) lastCrashes() string {
+	if t.Short {
+		return combined.Kills
+	}
+	return CrashPoints
+}
+
+func (t *Test) tryFirstPoints(ctx context.Context, turn Turn) (Outcome, error) {
+	return t.crash(ctx, turn, exploration.FirstPart(exploration.CrashOptions{}), "")
+}
+
 func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
 	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
 }
@@ -44,14 +62,11 @@ func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
 // tickFailures notes the duties that the usual crash points have done. An effect that comes from none of the steps of
 // the struck actors is made by work that no fault has met.
 func (o *Outcome) tickFailures(r schedule.CrashResult, known calibration.Calibration, totals []string) {
+	o.Shown = duty.FirstUses(r.Steps, totals)
 	steps := slices.DeleteFunc(slices.Clone(r.Steps), func(s schedule.Step) bool {
-		return !slices.ContainsFunc(r.Points, func(p schedule.CrashPoint) bool {
-			struck := r.Steps[p.Step-1]
-			return struck.Actor == s.Actor && struck.Store == s.Store
-		})
+		return !slices.Contains(known.StruckWork, calibration.SenderOf(s))
 	})
 	reached := drivers.Sources().Reaches(steps, known.Effects())
-	o.Shown = duty.FirstUses(r.Steps, totals)
 	o.tick(duty.Failure, reached)
 	o.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
 	o.tick(duty.Job, reached && slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Actor > 0 }))
@@ -59,7 +74,6 @@ func (o *Outcome) tickFailures(r schedule.CrashResult, known calibration.Calibra
 
 // crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.
 func (t *Test) crashAs(ctx context.Context, turn Turn, o exploration.CrashOptions) (Outcome, error) {
-	turn.Testbeds = 1
 	out, err := t.crash(ctx, turn, o, TestCommand(t.File)+" --only "+turn.StageName)
 	if r := out.Crashes; err == nil && r != nil && len(r.Points)+len(r.Open)+len(r.Afterwards) == 0 {
 		return leftOut("the service has sent nothing to a store that it can strike"), nil
@@ -81,26 +95,27 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 		out.Points = of
 		turn.Progress.Add(1)
 	}
-	found, err := exploration.CrashInParts(ctx, t.crashOptions(turn), o, turn.Testbeds)
-	if found == nil || errors.Is(err, exploration.ErrNeedsLauncher) {
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.crashOptions(turn))
+	if err != nil {
 		return out, err
 	}
-	result := *found
-	if err == nil {
-		t.confirmWithLauncher(ctx, turn, o, result)
-	}
-	if turn.StageName == CrashPoints {
-		known := turn.AfterCheck(ctx)
-		out.tickFailures(result, known, t.usage(known).Totals)
+	result, err := x.Crash(ctx, o)
+	err = errors.Join(err, clean())
+	if combined.Whole(turn.StageName) == CrashPoints {
+		news := calibration.OfPoints(result)
+		turn.Learn(news)
+		if turn.StageName == t.lastCrashes() || result.Violating > 0 {
+			out.tickFailures(result, turn.Known.With(news), t.usage(turn.Known).Totals)
+		}
 	}
 	if err != nil {
 		result.Open = append(result.Open, t.OneLine(err))
 	}
 	if reproduce == "" && slices.ContainsFunc(result.Points, staysRefused) {
-		reproduce = TestCommand(t.File) + " --only explore," + turn.StageName
+		reproduce = TestCommand(t.File) + " --only explore," + combined.Whole(turn.StageName)
 	}
 	if slices.ContainsFunc(result.Points, func(p schedule.CrashPoint) bool { return isBesideMessage(p) && len(p.Outcome.Violated) > 0 }) {
-		reproduce = cmp.Or(reproduce, TestCommand(t.File)+" --only "+turn.StageName)
+		reproduce = cmp.Or(reproduce, TestCommand(t.File)+" --only "+combined.Whole(turn.StageName))
 	}
 	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,15 +28,33 @@ const Explore = "explore"
 var ordersProbe = Probe{Kind: combined.Orders, Plan: planOrders, Judge: judgeOrders}
 
 func planOrders(t *Test) ([]Stage, error) {
-	duplicates := Stage{Name: Explore, Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn Turn) (Outcome, error) {
-		if turn.Known.Decided() {
-			return t.reportControls(ctx, turn)
-		}
-		out, err := t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
-		out.tick(duty.Race, out.hasPlayed())
-		return out, err
-	}}
-	return slices.Concat([]Stage{duplicates}, t.pairStages(), t.webhookStages()), nil
+	duplicates := []Stage{{Name: Explore, Demand: Searches, LeftOut: t.whyNotStarted(), Run: t.raceDuplicates}}
+	if t.Short {
+		all := duplicates[0]
+		all.Name = combined.AllOrders
+		duplicates = append(duplicates, all)
+	}
+	return slices.Concat(duplicates, t.pairStages(), t.webhookStages()), nil
+}
+
+// wholeSearch names the stage that plays all orders of two duplicates.
+func (t *Test) wholeSearch() string {
+	if t.Short {
+		return combined.AllOrders
+	}
+	return Explore
+}
+
+func (t *Test) raceDuplicates(ctx context.Context, turn Turn) (Outcome, error) {
+	switch {
+	case turn.Known.Decided() && turn.StageName == Explore:
+		return t.reportControls(ctx, turn)
+	case turn.Known.Decided():
+		return leftOut("a plain retry does the work again"), nil
+	}
+	out, err := t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
+	out.tick(duty.Race, out.hasPlayed() && (turn.StageName == t.wholeSearch() || out.Orders.Violating > 0))
+	return out, err
 }
 
 // reportControls takes the place of a search whose finding was confirmed during the check.
@@ -105,16 +122,11 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 }
 
 func (t *Test) series(turn Turn) *exploration.Series {
-	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
+	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, Learn: turn.Learn, RanOut: turn.ranOut}
 	s.Rests, s.Short, s.OwesRestart = turn.Rests, t.Short, t.Route.OwesRestart
-	s.KeysStick = turn.KeysStick && len(t.Target.Accept) == 0
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
-		s.Tell = func(about, line string) {
-			if !turn.Pool.Reloaded() || turn.Known.Renewal().Rewinds { // otherwise only the next run of the stage counts
-				t.TellOnce(about, line)
-			}
-		}
+		s.Tell = t.TellOnce
 	}
 	return s
 }
@@ -147,15 +159,6 @@ func (t *Test) exploreOptions(turn Turn) exploration.ExploreOptions {
 	return exploration.ExploreOptions{Target: turn.Target, BinDir: t.BinDir, FactsDir: turn.Dir, Quiet: 2 * time.Second}
 }
 
-// enoughPreemptions is the bound that follows the first orders.
-const enoughPreemptions = 2
-
-// firstOrders bounds the schedules that a search has to itself. Usually they end earlier, with those of one preemption.
-const firstOrders = 30
-
-// firstReduced takes its place in a short test, whose search plays no two schedules that are alike.
-const firstReduced = 4
-
 // search explores. flags are those with which `explore` does the same.
 func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags string, turn Turn) (Outcome, error) {
 	dir := o.FactsDir
@@ -175,34 +178,20 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	if t.owes(duty.Wait) {
 		search = explore.AwaitingPolls(search, &outwaited)
 	}
-	beginFurther := sync.OnceFunc(func() { exploration.BeginFurther(ctx, x, search) })
-	search.Progress = func(p explore.Progress) {
-		turn.Progress.Add(1)
-		if p.Preemptions >= enoughPreemptions || p.Schedules >= firstOrders || t.Short && p.Schedules >= firstReduced {
-			turn.UnderWay()
-		}
-		if turn.Wide() {
-			beginFurther()
-		}
+	if turn.StageName == Explore && t.Short {
+		search = explore.Likeliest(search)
+	} else if len(turn.Known.Proved) > 0 && t.Short && !t.All { // it can only find something worse
+		search = explore.AfterProof(search)
 	}
-	if turn.Wide() {
-		beginFurther()
-	}
-	result, postponed, err := exploreOrPostpone(ctx, x, search, turn)
-	if postponed {
-		return Outcome{Postponed: true}, clean()
-	}
-	if err == nil && turn.StageName == Explore {
+	search.Progress = func(explore.Progress) { turn.Progress.Add(1) }
+	result, err := x.Explore(ctx, search)
+	if err == nil && turn.StageName == t.wholeSearch() {
 		exploration.NoteOrdered(x, result)
 	}
 	var out Outcome
-	out.noteTestbed(x)
-	out.OutOfTime = result.Took > search.Time && result.Next == nil
+	out.OutOfTime = result.Took > search.Time && result.Next == nil && !result.Likeliest
 	if t.Time == 0 {
 		out.OutOfTime = time.Now().After(search.Latest)
-	}
-	if err == nil && !search.EndsAt(result) {
-		turn.UnderWay()
 	}
 	if err == nil {
 		result, err = x.Further(ctx, search, result)
@@ -216,23 +205,6 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	out.Outwaited, out.Gaps = outwaited.Load(), service.Redact(t.Target, exploration.Gaps(x))
 	out.Orders, out.Outside = &result, x.UsesOtherStores()
 	return out, errors.Join(err, clean(), reports.SaveExploration(dir, result))
-}
-
-// exploreOrPostpone lets the crash points go first if the search is slow, and its first race has held.
-func exploreOrPostpone(
-	ctx context.Context, x *exploration.Exploration, o explore.Options, turn Turn,
-) (result schedule.Result, postponed bool, err error) {
-	if turn.MayPostpone && turn.Known.MayStopHalfway() {
-		holds, found, err := exploration.Preview(ctx, x, o)
-		if found != nil {
-			return *found, false, err
-		}
-		if holds || err != nil {
-			return result, holds, err
-		}
-	}
-	result, err = x.Explore(ctx, o)
-	return result, false, err
 }
 
 func judgeOrders(s *combined.Stage, dir string, a Answers) error {

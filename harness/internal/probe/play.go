@@ -2,123 +2,119 @@ package probe
 
 import (
 	"context"
-	"slices"
-	"sync/atomic"
+	"errors"
+	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 )
 
-// Played is one run of a stage. Package operation decides from its facts whether it counts.
-type Played struct {
-	Facts rerun.Turn
-	// Forget takes back what a check has chosen.
-	Forget func()
+// Setback says why a stage has no result yet. The test makes a repair, and the stage stays open. The zero value is none.
+type Setback struct {
+	Repairs []preflight.Repair // of the target file
+	Offers  bool               // the user can choose a worker
+	Anew    bool               // the next run gets other processes, which needs no line in the file
+}
 
-	test  *Test
-	turn  Turn
-	out   Outcome
-	err   error
-	spent atomic.Pointer[string] // why its later trials have shown nothing
+// Exists is false for the zero value.
+func (s Setback) Exists() bool { return s.Repairs != nil || s.Offers || s.Anew }
 
-	// A run on a reloaded testbed keeps these to itself.
+// played gathers what a stage says while it runs.
+type played struct {
+	end     func()
 	learned calibration.Collector
-	ranOut  atomic.Bool
+
+	mu      sync.Mutex
+	setback Setback
+	spent   string // why its later trials have shown nothing
 }
 
-// Play runs a stage once.
-func (t *Test) Play(ctx context.Context, stage Stage, turn Turn) *Played {
-	playing, cancel := context.WithCancel(ctx)
-	defer cancel()
-	p := &Played{test: t, turn: turn, Forget: func() {}}
-	if stage.Demand == Checks {
-		p.Forget = preflight.Forgetting(turn.Target, t.Route.Replay)
+// Play runs a stage.
+func (t *Test) Play(ctx context.Context, stage Stage, turn Turn) (Outcome, error) {
+	playing, end := context.WithCancel(ctx)
+	defer end()
+	p := &played{end: end}
+	turn = t.complete(turn, p)
+	forget := preflight.Forgetting(turn.Target, t.Route.Replay)
+	out, err := stage.Run(playing, turn)
+	out.Name = stage.Name
+	if p.spent != "" {
+		out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: p.spent + " Raise that limit, or write rewind: stores"})
 	}
-	turn = p.withPool(cancel)
-	p.out, p.err = stage.Run(playing, turn)
-	p.out.Name = stage.Name
-	if why := p.spent.Load(); why != nil {
-		p.out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: *why + " Raise that limit, or write rewind: stores"})
+	if ctx.Err() == nil && t.startsAnew(err) {
+		forget()
+		return Outcome{Setback: Setback{Anew: true}}, nil
 	}
-
-	f := p.out.Facts(p.out.Exit(t.Target.Accept), turn.Known)
-	f.Checks, f.OneByOne, f.Stopped = stage.Demand == Checks, stage.Demand.Explores(), ctx.Err() != nil
-	f.Troubled = p.err != nil || p.ranOut.Load() || len(p.out.Suspected) > 0
-	f.Reloaded = turn.Pool.Reloaded()
-	f.Renewed = turn.Known.Renewal().Rewinds && stage.Name != Compete && !f.OfLoad && turn.Pool.Restarted()
 	limit, met := turn.Known.Waits.Limits.Met()
-	if met && playing.Err() == nil && !(limit.OfSetup && f.Checks) { // the check repairs a setup itself
-		f.Limit = &limit
+	if met && playing.Err() == nil && !(limit.OfSetup && stage.Demand == Checks) { // the check repairs a setup itself
+		allowance, helps := t.getPast(limit, stage, turn, out)
+		if helps {
+			return Outcome{Setback: Setback{Anew: true}, Learned: allowance}, nil
+		}
+		p.learned.Add(allowance)
+		if out.Exit(t.Target.Accept) != verdict.ExitViolated {
+			turn.ranOut(renew.Limits)
+		}
+		out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle})
 	}
-	p.Facts = f
-	return p
+	out.Setback, out.Learned = p.setback, p.learned.Snapshot()
+	return out, err
 }
 
-// withPool completes the turn for its stage. end ends that stage.
-func (p *Played) withPool(end func()) Turn {
-	t, turn := p.test, p.turn
-	view := t.Pool.ForTurn(turn.Known, turn.MayReload)
+// complete gives a turn its testbeds, and the ways to ask for a repair.
+func (t *Test) complete(turn Turn, p *played) Turn {
+	view := t.Pool.ForTurn(turn.Known)
 	turn.Pool = view
 	turn.Learn = func(news calibration.Calibration) {
 		view.Learn(news)
 		p.learned.Add(news)
-		if !view.Reloaded() {
-			p.turn.Learn(news)
-		}
 	}
+	turn.Repair = func(repairs []preflight.Repair) bool {
+		accepted := t.MayRepair(repairs)
+		if accepted {
+			p.endWith(func(s *Setback) { s.Repairs = repairs })
+		}
+		return accepted
+	}
+	turn.offer = func() { p.endWith(func(s *Setback) { s.Offers = true }) }
 	turn.ranOut = func(why string) {
-		if view.Reloaded() {
-			p.ranOut.Store(true)
-			end()
-		} else {
-			t.RanOut(why)
+		repairs := preflight.Rewinding(t.Target, why)
+		if repairs != nil && t.Target.MayRewind() && !turn.HasFailed { // a new round might not find that again
+			turn.Repair(repairs)
 		}
 	}
-	if t.Target.MayRewind() && t.RanOut != nil {
+	if t.Target.MayRewind() {
 		turn.Known.Waits.Limits = &ratelimit.Watch{Spent: func(why string) {
-			p.spent.Store(&why)
+			p.mu.Lock()
+			p.spent = why
+			p.mu.Unlock()
 			turn.ranOut(why)
 		}}
 	}
 	return turn
 }
 
-// Keep returns the outcome of a run that counts, and passes on what it has found out.
-func (p *Played) Keep() (Outcome, error) {
-	if p.Facts.Reloaded {
-		p.turn.Learn(p.learned.Snapshot())
-	}
-	if p.Facts.Limit != nil {
-		if p.Facts.Exit != verdict.ExitViolated {
-			p.test.RanOut(renew.Limits)
-		}
-		p.out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle})
-	}
-	return p.out, p.err
+func (p *played) endWith(change func(*Setback)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	change(&p.setback)
+	p.end()
 }
 
-// Facts describes an outcome to package rerun. known is what its stage began with.
-func (o Outcome) Facts(exit int, known calibration.Calibration) rerun.Turn {
-	judged := combined.Result{Stages: []combined.Stage{o.OrLeftOut()}}.Judge().Stages[0]
-	f := rerun.Turn{
-		Stage: o.Name, Exit: exit, Questions: judged.Questions, OutOfTime: o.OutOfTime, Fits: o.Fits, Waits: known.Waits,
-		OfLoad: o.IsOfLoad(), Sure: o.IsSure(), Reused: o.Reused, AfterFaults: o.AfterFaults, Outside: o.Outside,
+// startsAnew reports whether an error of the check calls for other processes, and lets the next check have them.
+func (t *Test) startsAnew(err error) bool {
+	before := t.start
+	switch {
+	case errors.Is(err, preflight.ErrNeedsLauncher):
+		t.start = preflight.WholeCommand
+	case errors.Is(err, preflight.ErrNeedsNewProcesses):
+		t.start = max(t.start, preflight.NewProcesses)
+	default:
+		return false
 	}
-	for _, found := range judged.Findings {
-		f.Failed = schedule.AddNew(f.Failed, found.Invariant)
-	}
-	harms := slices.ContainsFunc(judged.Findings, func(f combined.Finding) bool { return result.DoublesOrLoses(f.Violation) })
-	f.Minor = !slices.ContainsFunc(judged.Findings, func(f combined.Finding) bool { return !f.Minor })
-	f.Sure = f.Sure && !(f.AfterFaults && f.Minor)
-	f.Postponed = o.Postponed
-	f.ByChance = harms && (f.OfLoad || o.Orders != nil && o.Orders.Rounds != "")
-	return f
+	return t.start > before
 }

@@ -66,11 +66,10 @@ type Stage struct {
 	LeftOut   string  // why it is no part of this test
 	Skipped   bool    // the user has left it out
 	Spares    float64 // share of the remaining time that it must leave to later stages
-	Long      bool    // it begins early, so that it does not run last by itself
 	CoveredBy string  // names a stage that does a part of its work too
 	Needs     string  // names a stage that works in the same way, so that skipping that one skips this one too
 
-	// A stage that is left out may follow one that can find out what it lacks. Joins then says whether it runs after all.
+	// Follows names a stage whose result it needs. If it is left out, Joins then says whether it runs after all.
 	Follows string
 	Joins   func(calibration.Calibration) bool
 
@@ -85,7 +84,7 @@ func (s Stage) HasResult() bool { return s.Ready != nil && s.Ready() }
 // also with an error.
 type Run func(context.Context, Turn) (Outcome, error)
 
-// Demand says what a stage needs, and so which others may run beside it.
+// Demand says what a stage needs.
 type Demand int
 
 // The demands of stages.
@@ -117,21 +116,23 @@ type Test struct {
 	Competes  bool   // two different requests are raced too
 	Route     Route  // zero unless the test has several
 
-	Pool     *pool.Pool
-	Explores bool // a stage that explores is a part of the test
-	Searches bool // so is the stage Explore
-	Deadline time.Time
-	RanOut   func(why string)  // see exploration.Series
-	Tell     func(line string) // shows a line at once, without secrets and with the name of its route
+	Pool      *pool.Pool
+	Explores  bool // a stage that explores is a part of the test
+	Searches  bool // so is the stage Explore
+	Deadline  time.Time
+	MayRepair func([]preflight.Repair) bool
+	Tell      func(line string) // shows a line at once, without secrets and with the name of its route
 
 	// The check calls these while it runs.
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)
-	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
-	SetupFailed func(preflight.Failure)  // may be nil
+	SetupFailed func(preflight.Failure) (offers bool) // reports whether the user can choose a worker; may be nil
 
-	told    sync.Map      // see TellOnce
-	offered *timers.Route // see OfferTimers; nil for none
+	told       sync.Map      // see TellOnce
+	offered    *timers.Route // see OfferTimers; nil for none
+	hasOffered bool
+	start      preflight.Start // of the next check
+	limited    sync.Map        // by stage, how often a rate limit has stopped it
 }
 
 // Route is what the stages know of their place in a test of several routes.
@@ -143,7 +144,7 @@ type Route struct {
 	Rivals    []compete.Rival
 	Another   *compete.Rival    // other recorded requests of the route itself; nil for none
 	Twice     []flow.Twice      // what it has done again after an earlier step
-	Timers    *timers.Place     // nil if time passes for this route alone
+	Timers    *timers.Place     // nil if time passes in the turn of its stage
 	Idle      func(does string) // see preflight.Listener
 	Replay    *preflight.Replay // the same
 
@@ -168,5 +169,5 @@ func (t *Test) whyNotStarted() string {
 
 // expectsFindings says that a stage must not stop at its first violation: an accepted one would hide the others.
 func (t *Test) expectsFindings(stage string) bool {
-	return target.AcceptsIn(t.Target.Accept, stage)
+	return target.AcceptsIn(t.Target.Accept, stage) || target.AcceptsIn(t.Target.Accept, combined.Whole(stage))
 }

@@ -90,7 +90,6 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
 	result.Reproduce = result.Command
 	out := Outcome{Stage: combined.Stage{Orders: &result, Shown: shown}}
-	out.noteTestbed(x)
 	out.Gaps = service.Redact(t.Target, exploration.Gaps(x))
 	out.tick(duty.Pair, out.hasPlayed() && ctx.Err() == nil)
 	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))

@@ -3,7 +3,6 @@ package probe
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
@@ -11,9 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
-	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -24,11 +21,14 @@ func planScenarios(t *Test) (stages []Stage, err error) {
 	general, err := scenarios.General(t.Target)
 	for n, s := range general {
 		o := run.Options{Scenario: s, Ref: s.Name, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
-		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: CrashPoints}
+		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), CoveredBy: t.lastCrashes()}
+		if s.Name == "race" { // it is shorter once all orders have passed
+			stage.Follows = t.wholeSearch()
+		}
 		if why := s.CheckTarget(t.Target); why != nil {
 			stage.LeftOut = why.Error()
 			if lacksOnlyLifetime(s, t.Target) {
-				stage.Follows, stage.Joins = CrashPoints, calibration.Calibration.ClaimEnds
+				stage.Follows, stage.Joins = t.lastCrashes(), calibration.Calibration.ClaimEnds
 				stage.Demand, stage.Run = Crashes, t.stallInRounds
 			}
 		}
@@ -48,14 +48,6 @@ func demandOf(s scenarios.Scenario) Demand {
 		return SendsFew
 	}
 	return SendsLoad
-}
-
-// takesLong says whether a scenario takes several seconds, however fast the service is: it follows a clock, or holds
-// requests until their claims expire.
-func takesLong(s scenarios.Scenario, t target.Target) bool {
-	const several = 3 * time.Second
-	followsClock := slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool { return (ph.At + ph.For).Std() > several })
-	return followsClock || s.NeedsHold() && t.StaleAfter() > several
 }
 
 // scenario runs a scenario with the target as the check has left it.
@@ -94,14 +86,7 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	}
 	lender := run.Lender{Pool: turn.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}
 	lender.AllKeys = s.Name == "race" && t.owes(duty.Race) && hasUnorderedWork(turn.Known.Serving)
-	judged, struck, err := run.On(ctx, lender, o)
-	out := Outcome{Reused: shares, AfterFaults: struck}
-	if err != nil {
-		return out, err
-	}
-	out.Run = &judged
-	out.tickScenario(s)
-	return out, reports.Save(turn.Dir, judged)
+	return t.runConfirmed(ctx, turn, lender, o)
 }
 
 // hasUnorderedWork reports whether only load can show some races of a service.

@@ -45,10 +45,10 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 		stage.Run = t.withFewerKeys(planned)
 	case name == "in-flight" && promises(contract.SameInFlight, contract.OtherInFlight):
 		planned.Scenario.Workload.Phases = planned.Scenario.Workload.Phases[:1] // the others let time pass
-		stage.Run, stage.Long = t.scenario(planned), false
+		stage.Run = t.scenario(planned)
 	case name == "outage" && promises(contract.StoreUnreachable), t.Target.Consumes() && hasOutage(planned.Scenario):
 	default:
-		stage.LeftOut, stage.Follows = combined.OnlyThorough, CrashPoints
+		stage.LeftOut, stage.Follows = combined.OnlyThorough, combined.Kills
 		stage.Joins = func(known calibration.Calibration) bool { return !known.StruckAll }
 	}
 	return stage
@@ -86,7 +86,7 @@ func (t *Test) withAgedClaims(stage Stage) Stage {
 		return stage
 	}
 	waiting := stage.Run
-	stage.Demand, stage.Long = Crashes, false
+	stage.Demand, stage.Follows = Crashes, combined.Kills
 	stage.Run = func(ctx context.Context, turn Turn) (Outcome, error) {
 		if !turn.Known.ClaimsAge {
 			return waiting(ctx, turn)

@@ -62,15 +62,15 @@ func (t *Test) timersStage() Stage {
 	return stage
 }
 
-// OfferTimers follows the check of a route among several, whose stage then only fetches the result. dir takes logs.
-// done is called when that result is there.
-func (t *Test) OfferTimers(known calibration.Calibration, dir string, done func()) {
-	t.offered, _ = t.timersRoute(known, dir) // the stage reports the error
-	if known.Serving.OtherStores {
-		t.offered = nil
+// OfferTimers lets time pass beside the other stages, so that its stage only fetches the result. dir takes logs. Only
+// the first call counts.
+func (t *Test) OfferTimers(known calibration.Calibration, dir string) {
+	if t.hasOffered {
+		return
 	}
-	if t.offered != nil {
-		t.offered.Done = done
+	t.hasOffered = true
+	if !known.Serving.OtherStores {
+		t.offered, _ = t.timersRoute(known, dir) // the stage reports the error
 	}
 	t.Route.Timers.Offer(t.offered)
 }
@@ -98,7 +98,7 @@ func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error
 	turn.Progress.Phase("waiting for the timers of the service", 0)
 	var seen timers.Result
 	switch {
-	case t.Route.Timers == nil:
+	case t.offered == nil && t.Route.Title == "":
 		seen = timers.Run(ctx, route)
 	case t.offered == nil:
 		return leftOut("the other routes use the same store meanwhile; choose one with --route"), nil

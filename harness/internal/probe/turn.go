@@ -1,10 +1,9 @@
 package probe
 
 import (
-	"context"
-
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -15,30 +14,24 @@ type Turn struct {
 	Known calibration.Calibration
 	// Target is that of the test, completed by Known.
 	Target target.Target
-	// Learn adds something to the calibration of the stages that begin later.
+
+	StageName string
+	Dir       string
+	Progress  run.Progress
+	MayShare  bool        // it may borrow a testbed that other stages use too
+	Covered   bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
+	HasFailed bool        // an earlier stage of the route has
+	Last      func() bool // no other stage is still to begin
+	Rests     func()      // is told of a long wait, and may be nil
+
+	// Test.Play sets the rest.
+	Pool *pool.Pool
+	// Learn adds something to the calibration of the stages that begin after this one has ended.
 	Learn func(calibration.Calibration)
-	// AfterCheck is for a stage that explores, which may begin beside the check. See exploration.Series.
-	AfterCheck func(context.Context) calibration.Calibration
-
-	// Test.Play sets these.
-	Pool   *pool.Pool
+	// Repair ends the stage with a Setback, and reports whether the test takes that.
+	Repair func([]preflight.Repair) bool
+	offer  func()
 	ranOut func(why string)
-
-	StageName   string
-	Dir         string
-	Progress    run.Progress
-	MayShare    bool        // it may borrow a testbed that other stages use too
-	MayReload   bool        // or one whose processes have seen other data
-	MayPostpone bool        // see Outcome.Postponed
-	Covered     bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
-	KeysStick   bool        // see exploration.Series
-	Testbeds    int         // how many may share the crash points
-	Wide        func() bool // a search may open a second testbed
-	Last        func() bool // no other stage is still to begin
-	UnderWay    func()      // tells the runner that a search is past its first orders
-
-	// Rests is that of exploration.Series.
-	Rests func(wait context.Context)
 }
 
 // reuses reports whether traffic can rely on the controls of the check.

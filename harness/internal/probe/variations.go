@@ -36,8 +36,8 @@ func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
 		return leftOut("the request does its work only under its own key"), nil
 	}
 	dir, traffic := turn.Dir, turn.Traffic(t.Seed-1)
-	out := Outcome{Reused: !traffic.Own}
-	facts, err := variation.Run(ctx, turn.Pool, traffic, out.Reused && turn.Covered)
+	var out Outcome
+	facts, err := variation.Run(ctx, turn.Pool, traffic, !traffic.Own && turn.Covered)
 	var varied verdict.Variations
 	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
 		varied = variation.Judge(*facts)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/provider/stripe"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/trust"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
@@ -72,6 +73,7 @@ func (t Target) NoteCalls(executions [][]string) {
 	if _, needed := t.UndeclaredStripe(); needed && writes && t.learned != nil {
 		t.learned.otherCalls.CompareAndSwap(false, others)
 		t.learned.stripe.Store(true)
+		habit.Of(t).Found.Announce()
 	}
 }
 

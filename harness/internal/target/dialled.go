@@ -13,6 +13,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
@@ -163,6 +164,7 @@ type found struct {
 // NoteFound is for the harness itself. A later note about an address may add its database or its primary.
 func (t Target) NoteFound(f Found) {
 	f.Addr = StoreAddress(f.Addr)
+	defer habit.Of(t).Found.Announce()
 	t.found.mu.Lock()
 	defer t.found.mu.Unlock()
 	switch at := slices.IndexFunc(t.found.list, func(other Found) bool { return other.Addr == f.Addr }); {

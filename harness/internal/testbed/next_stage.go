@@ -14,7 +14,7 @@ import (
 
 // PassOn prepares an idle testbed for the stage of a context, and reports whether that stage can have it.
 func PassOn(ctx context.Context, b *Testbed, next target.Target) bool {
-	if SkipsLauncher(b) && !shortcut.In(ctx).Take() {
+	if SkipsLauncher(b) && !shortcut.In(ctx).Allows() {
 		return false
 	}
 	return b.takeLines(ctx, next) == nil

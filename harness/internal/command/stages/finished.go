@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
@@ -43,41 +43,34 @@ func (f *finished) add(t *turn, known calibration.Calibration) bool {
 	return true
 }
 
-// restoreCheck begins a round. It reports whether the lane has got the result of the last check.
-func (f *finished) restoreCheck(l *lane) bool {
+// takeCheck begins a round. It returns the last check if that round needs no other one; otherwise nil.
+func (f *finished) takeCheck() *turn {
 	if !f.checked {
 		f.check = nil
 	}
-	f.checked = false
 	check := cmp.Or(f.inPlace, f.check)
-	f.inPlace = nil
+	f.checked, f.inPlace = false, nil
 	if check != nil {
-		check.stops = ""
-		l.adopt(0, check)
+		check.Setback = probe.Setback{}
 	}
-	return check != nil
+	return check
 }
 
-// restore gives a lane those results after its check, or forgets them.
-func (f *finished) restore(l *lane, now calibration.Calibration) {
-	if !sameExecution(f.known, now) {
+// restore gives a round those results after its check, or forgets them.
+func (f *finished) restore(r *round) {
+	if !sameExecution(f.known, r.known.Snapshot()) {
 		f.turns = nil
 	}
 	for _, t := range f.turns {
-		n := slices.IndexFunc(l.plan, func(s probe.Stage) bool { return s.Name == t.Name })
-		if n >= 0 && l.turns[n] == nil {
-			l.adopt(n, t)
+		n := slices.IndexFunc(r.stages, func(s probe.Stage) bool { return s.Name == t.Name })
+		if n < 0 {
+			continue
 		}
+		t.index, t.Learned.Explored = n, nil // it has other stores or processes
+		r.turns[n] = t
+		r.known.Add(t.Learned)
+		r.settle(t)
 	}
-}
-
-// adopt gives the n-th stage a result of an earlier round.
-func (l *lane) adopt(n int, t *turn) {
-	learned := t.learned.Snapshot()
-	learned.Explored = nil // it has other stores or processes
-	l.known.Add(learned)
-	t.index, t.state = n, confirmed
-	l.turns[n] = t
 }
 
 // sameExecution reports whether the stages have looked at all the work that a check sees now, and for long enough.
@@ -94,7 +87,7 @@ func (f *finished) orFinding(s combined.Stage, accepted []target.Accepted) combi
 	case s.NotRun != "":
 		return f.failed[at]
 	default:
-		s.Ask(rerun.AfterChange(s.Exit(accepted), "it failed before the target file got a further line, but not afterwards; test again")...)
+		s.Ask(confirm.AfterChange(s.Exit(accepted), "it failed before the target file got a further line, but not afterwards; test again")...)
 	}
 	return s
 }

@@ -9,8 +9,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // mostAdditions bounds how often a test begins again for a store or a provider. A service may dial them one by one.
@@ -18,45 +22,53 @@ const mostAdditions = 8
 
 func (t *Test) lacksSomething() bool {
 	lacks, err := preflight.Lacks(t.o.Target)
-	return len(lacks) > 0 || err != nil || t.repairs.Load() != nil
+	return len(lacks) > 0 || err != nil
 }
 
-// beginsAgain reports whether the results of this round will be replaced.
-func (t *Test) beginsAgain() bool {
-	return t.lacksSomething() || t.doubting.Load() != nil || t.offering.Load()
-}
-
-// untilLack ends a context when the test must begin again.
-func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
+// untilLack ends the context of a stage when the target file lacks something. A check goes on if its testbed has all that.
+func (t *Test) untilLack(ctx context.Context, stage probe.Stage) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	stopWatching := endAtLack(func() bool { return t.beginsAgain() && !t.finishesCheck() }, cancel)
+	stopWatching := watchLacks(t.o.Target, func() {
+		if t.lacksSomething() && !(stage.Demand == probe.Checks && t.lacksOnlyLines()) {
+			cancel()
+		}
+	})
 	return ctx, func() {
-		cancel()
 		stopWatching()
+		cancel()
 	}
 }
 
-// endAtLack calls end once something lacks. It first leaves the service a moment to dial its other stores.
-func endAtLack(lacks func() bool, end func()) (stop func()) {
-	const lookEvery = 250 * time.Millisecond
-	watching, cancel := context.WithCancel(context.Background())
-	var looking sync.WaitGroup
-	looking.Go(func() {
-		for seen := lacks(); service.Pause(watching, lookEvery) == nil; seen = lacks() {
-			if seen {
-				end()
-				return
+// watchLacks calls look a moment after each sign that preflight.Lacks may list more, until stop is called. That moment lets the
+// service dial its other stores.
+func watchLacks(t target.Target, look func()) (stop func()) {
+	const moment = 250 * time.Millisecond
+	ctx, cancel := context.WithCancel(context.Background())
+	var watching sync.WaitGroup
+	for _, news := range []*habit.News{&habit.Of(t).Found, &userdata.LoginsOf(t).Noted, &habit.Own[mailbox.Clients](t).Left} {
+		next := news.Next()
+		watching.Go(func() {
+			for {
+				select {
+				case <-next:
+				case <-ctx.Done():
+					return
+				}
+				next = news.Next()
+				if service.Pause(ctx, moment) == nil {
+					look()
+				}
 			}
-		}
-	})
+		})
+	}
 	return func() {
 		cancel()
-		looking.Wait()
+		watching.Wait()
 	}
 }
 
 // addLacks writes what the target file lacks into it, and plans the test again.
-func (t *Test) addLacks() error {
+func (t *Test) addLacks(s setback) error {
 	inPlace := t.finished.inPlace != nil && t.lacksOnlyLines()
 	lacks, err := preflight.Lacks(t.o.Target)
 	if err != nil {
@@ -65,10 +77,7 @@ func (t *Test) addLacks() error {
 	if len(lacks) > 0 && t.additions >= mostAdditions {
 		return fmt.Errorf("%s: it needs %s, after %d other stores; write them all under stores", t.o.File, lacks[0].Line, mostAdditions)
 	}
-	var repairs []preflight.Repair
-	if noted := t.repairs.Swap(nil); noted != nil {
-		repairs = *noted
-	}
+	repairs := s.Repairs
 	lacks = slices.DeleteFunc(lacks, func(lack preflight.Repair) bool { // a trial may have met it too
 		return slices.ContainsFunc(repairs, func(r preflight.Repair) bool { return r.Line == lack.Line })
 	})
@@ -102,17 +111,6 @@ func (t *Test) applyRepairs(repairs []preflight.Repair, inPlace bool) error {
 	return t.plan()
 }
 
-// noteRepairs takes the repairs with which the first request gets through. A refusal counts as chance only once.
-func (t *Test) noteRepairs(repairs []preflight.Repair) {
-	writesNothing := len(repairs) == 1 && repairs[0].WritesNothing()
-	if writesNothing && t.retried.Swap(true) {
-		return
-	}
-	if t.additions < mostAdditions {
-		t.repairs.Store(&repairs)
-	}
-}
-
 func (t *Test) writeRepairs(repairs []preflight.Repair) error {
 	told := ""
 	for _, r := range repairs {
@@ -144,11 +142,12 @@ func (t *Test) tellWritten(why, line string) {
 // it, and the commands that repeat a stage wait as long.
 func (t *Test) saveWait() {
 	wait := t.known.Snapshot().Waits.Effects
-	if wait == 0 || t.o.File == "" || t.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
+	if wait == 0 || t.o.File == "" || t.savedWait == wait || t.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
 		return
 	}
 	fix, why := verdict.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+t.o.Target.Words().Answer+"."
 	before := sourceOf(t.o)
+	t.savedWait = wait
 	if preflight.Declare(t.o.File, fix) == nil {
 		if before.Rest == t.source.Rest { // the test has run as the file says now
 			t.source.Rest = sourceOf(t.o).Rest

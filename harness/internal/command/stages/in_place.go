@@ -9,21 +9,18 @@ import (
 // If the testbed of the check has attached all that the target file lacks, the check runs to its end. After a pass, the
 // test writes those lines and plans the other stages. They get the result of that check, and its testbed.
 
-// lacksOnlyLines reports whether there are such lines, and no other reason to begin again.
+// lacksOnlyLines reports whether there are such lines, and no other lack.
 func (t *Test) lacksOnlyLines() bool {
 	n := target.LacksInPlace(t.o.Target)
 	lacks, _ := preflight.Lacks(t.o.Target) // an error leaves none
-	return n > 0 && n == len(lacks) && t.repairs.Load() == nil && t.doubting.Load() == nil && !t.offering.Load()
+	return n > 0 && n == len(lacks)
 }
 
-// finishesCheck reports whether the round goes on although its file lacks something.
-func (t *Test) finishesCheck() bool { return t.checked.Load() == 0 && t.lacksOnlyLines() }
-
 // keepCheck takes the final result of a check after which the test is planned again.
-func (t *Test) keepCheck(check *turn) {
+func (r *round) keepCheck(check *turn) {
 	hasPassed := check.exit == verdict.ExitHeld && check.err == nil && !check.Outside
-	if hasPassed && t.lacksOnlyLines() && t.known.Snapshot().Check != nil {
-		t.finished.inPlace = check
+	if hasPassed && r.lacksOnlyLines() && !r.setback.Setback.Exists() && r.known.Snapshot().Check != nil {
+		r.finished.inPlace = check
 	}
 }
 

@@ -49,6 +49,14 @@ func saveInterim(ctx context.Context, save func(combined.Saved) error) *interim 
 	return i
 }
 
+// signal wakes the reader of a channel with room for one.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default: // it is about to look
+	}
+}
+
 // set takes a result that nobody changes afterwards.
 func (i *interim) set(s combined.Saved) {
 	i.mu.Lock()

@@ -1,8 +1,10 @@
 package stages
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -13,35 +15,46 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
-// the scenarios, because their findings have the steps that conflict. fail-open leaves its testbed to the crash points.
-var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "compete", "fail-open", "crash-points"}
+// order has the stages of each tier. They find the most mistakes first, and one testbed can serve them all: no traffic
+// precedes a stage that holds steps. A stage that is not listed comes last.
+var order = map[combined.Tier][]string{
+	combined.Duplicates: {"check", "pair", "webhooks", probe.Explore, probe.Flow},
+	combined.Failures:   {probe.CrashPoints, "fail-open"},
+	combined.Pairs:      {probe.Compete},
+	combined.Rest:       {combined.AllOrders, combined.Kills, "stalled-worker", probe.Variations, "answers", "race", "mismatch", "in-flight"},
+}
 
-// firstOfConsumer take their place for a consumer. An early acknowledgement or publication shows only at a crash point.
-var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "race"}
+func tierOf(s probe.Stage) combined.Tier {
+	for tier, names := range order {
+		if rankIn(names, s) < len(names) {
+			return tier
+		}
+	}
+	return combined.Rest
+}
 
-// firstOfRoute take their place if the stages of a route take turns. In this order, one testbed serves them all.
-var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "flow", "compete", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
-
-// firstOfShort take their place in a short test. In this order too, one testbed serves them all: no
-// traffic precedes a crash point, and compete, which edits rows, comes after all stages without faults.
-var firstOfShort = []string{"check", "pair", "webhooks", "explore", "flow", "crash-points", "fail-open", "stalled-worker", "variations", "answers", "race", "mismatch", "in-flight", "compete"}
+func byOrder(a, b probe.Stage) int {
+	tier := tierOf(a)
+	return cmp.Or(cmp.Compare(tier, tierOf(b)), rankIn(order[tier], a)-rankIn(order[tier], b))
+}
 
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {
 	o := t.o
-	t.known = new(calibration.Collector)
+	t.known, t.round = new(calibration.Collector), nil
 	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
 	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, o.Target.Version >= 4 || o.Thorough || hasRoutes(o.Target)
 	if t.route != nil {
 		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
+		t.shared.Seed += uint64(crc32.ChecksumIEEE([]byte(t.route.Title))) << 8 // a process may remember the keys of another route
 	}
+	t.shared.Route.Timers = t.timers
 	t.shared.Thorough = o.Thorough
 	if t.mayShortenSleeps() {
 		t.shared.Target = target.WithPreloads(t.shared.Target)
 	}
 	t.shared.Scheduler = t.scheduler || slices.Contains(o.Only, probe.Timers) || slices.Contains(o.Skip, probe.Timers)
-	if width(o.Target, 0) == 1 {
+	if isExclusive(o.Target) {
 		t.shared.WhyNoWait = duty.OneCopy.Why()
 	}
 	for _, p := range probe.All {
@@ -51,18 +64,7 @@ func (t *Test) plan() error {
 		}
 		t.stages = append(t.stages, stages...)
 	}
-	first := firstStages
-	if o.Target.Consumes() {
-		first = firstOfConsumer
-	} else if t.shared.Short {
-		first = firstOfShort
-	} else if t.route != nil && t.route.alone {
-		first = firstOfRoute
-	}
-	if likely := t.likelyStage(); likely != "" {
-		first = slices.Insert(slices.Clone(first), 1, likely, probe.CrashPoints) // a crash repeats a job each time, and load only by chance
-	}
-	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
+	slices.SortStableFunc(t.stages, byOrder)
 	return t.selectStages(t.stages[1:])
 }
 

@@ -53,45 +53,6 @@ func (p *heldProgress) Done() {
 	}
 }
 
-// routeCount shows how many routes have had their first look, if that comes first, and then how many have ended.
-type routeCount struct {
-	mu             sync.Mutex
-	shown          run.Progress
-	all, ended     int64
-	withoutAnyLook int
-}
-
-func newRouteCount(shown run.Progress, routes int, looksFirst bool) *routeCount {
-	c, phase := &routeCount{shown: shown, all: int64(routes)}, "routes"
-	if looksFirst {
-		c.withoutAnyLook, phase = routes, "a first look at each route"
-	}
-	shown.Phase(phase, c.all)
-	return c
-}
-
-func (c *routeCount) begin() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch c.withoutAnyLook--; {
-	case c.withoutAnyLook > 0:
-		c.shown.Add(1)
-	case c.withoutAnyLook == 0:
-		c.shown.Phase("routes", c.all)
-		c.shown.Add(c.ended)
-	}
-}
-
-// end returns how many routes have ended.
-func (c *routeCount) end() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.ended++; c.withoutAnyLook <= 0 {
-		c.shown.Add(1)
-	}
-	return int(c.ended)
-}
-
 func (t *Test) tellOfRoute(line string) {
 	if t.route != nil {
 		line = t.route.Title + ": " + line

@@ -88,7 +88,11 @@ func endAtRefusedLogin(t target.Target, end func()) (stop func()) {
 		return len(slices.DeleteFunc(t.FoundStores(), func(f target.Found) bool { return f.Store.Database == "" }))
 	}
 	known := refused()
-	return endAtLack(func() bool { return refused() > known }, end)
+	return watchLacks(t, func() {
+		if refused() > known {
+			end()
+		}
+	})
 }
 
 // moveLogs leaves all other files alone, since --out may name a folder of the user.

@@ -3,171 +3,209 @@ package stages
 import (
 	"cmp"
 	"context"
-	"errors"
+	"math"
 	"slices"
+	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // interrupted is why a stage has no result in a test that has not ended by itself.
 const interrupted = string(verdict.Interrupted)
 
-// round is the test of one route for as long as its target file stays the same. It is the host of a lane.
+// round has the results of one route for as long as its target file stays the same. Stages may end side by side.
 type round struct {
 	*Test
-	announced []combined.Stage   // in the order in which they have ended
-	open      []verdict.Question // of the check, which the user can answer
-	err       error
+	end func() // ends the stages that run
+
+	mu        sync.Mutex
+	turns     []*turn  // by the index of the plan; nil for a stage that is open
+	due       []string // the stages that are about to run, or run
+	last      int      // the index of the last stage that is needed
+	stops     string   // why the later ones are needless
+	spared    string   // names one of them that runs all the same
+	standIn   []string // the stages that have joined a short test in place of the crash points
+	announced []combined.Stage
+	shown     *turn // its progress is on the screen
+	setback   setback
 }
 
-// runStages runs the stages. It ends after the check if that has questions which the user can answer.
-func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
-	t.round, t.source = time.Now(), sourceOf(t.o)
-	t.checked.Store(0)
-	t.hasFailed.Store(false)
-	t.checking, t.endCheck = context.WithCancel(context.Background())
-	defer t.endCheck()
-	t.share()
-
-	r := &round{Test: t}
-	a := agenda{plan: t.stages, all: t.o.All, apart: !pool.Applies(t.o.Target), amongst: t.route != nil, likely: t.likelyStage()}
-	a.sharesWait = t.shared.Route.Timers != nil
-	l := newLane(a, r, t.ticket, t.shared.Pool, t.known)
-	if t.finished.restoreCheck(l) {
-		t.endCheck()
+// beginRound follows each plan, and reports whether its stages can run.
+func (t *Test) beginRound(ctx context.Context) bool {
+	t.offTheClock(func() { t.err = t.installServers(ctx) })
+	if t.err != nil {
+		t.sofar, t.isOver = t.notBegun(t.err), true
+		return false
 	}
-	t.publish(r.result(l))
-	l.run(ctx)
-	if t.route == nil && t.finished.inPlace == nil { // otherwise the next route or round can have the testbeds
-		failed = t.shared.Pool.Empty(ctx)
-	}
-	return r.result(l), r.open, errors.Join(r.err, l.err, failed)
+	userdata.LoginsOf(t.o.Target).Follow()
+	t.source = sourceOf(t.o)
+	t.share(ctx)
+	t.round = &round{Test: t, turns: make([]*turn, len(t.stages)), last: math.MaxInt}
+	t.publish(t.round.result())
+	return true
 }
 
-func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
-	if first := cmp.Or(turn.first, turn); first.Outside && first.beside { // see lane.settle
-		r.finished = finished{}
+// has reports whether the n-th stage has its result.
+func (r *round) has(n int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.turns[n].isFinal()
+}
+
+// open lists the stages up to a tier that have no result, and notes them as due.
+func (r *round) open(tier combined.Tier) (indexes []int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for n, stage := range r.stages {
+		waitsBeside := stage.Demand == probe.Waits && r.timers != nil
+		if r.turns[n] == nil && tierOf(stage) <= tier && (!waitsBeside || tier == lastWaits) {
+			indexes, r.due = append(indexes, n), append(r.due, stage.Name)
+		}
 	}
-	if turn.index == 0 {
-		r.addTimers(l, turn)
-		r.concludeCheck(ctx, l, turn)
-		r.offerTimers(l, turn)
+	return indexes
+}
+
+// mayBegin is false while the n-th stage needs the result of another.
+func (r *round) mayBegin(n int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !slices.Contains(r.due, r.stages[n].Follows)
+}
+
+func (r *round) needs(n int) bool { return n <= r.last || r.stages[n].Name == r.spared }
+
+// hasOpenStage reports whether a stage is left that would send something. The caller holds the lock.
+func (r *round) hasOpenStage(is func(probe.Stage, *turn) bool) bool {
+	for n, stage := range r.stages {
+		if r.needs(n) && stage.LeftOut == "" && !r.turns[n].isFinal() && is(stage, r.turns[n]) {
+			return true
+		}
 	}
-	if l.endsWith(turn) && !r.o.All && ctx.Err() == nil {
-		turn.stops = cmp.Or(turn.stops, "work was doubled or lost; --all goes on")
+	return false
+}
+
+func anyStage(probe.Stage, *turn) bool { return true }
+
+// isDone reports whether no stage is left.
+func (r *round) isDone() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !r.hasOpenStage(anyStage)
+}
+
+// runStage runs the n-th stage, unless it has a result or is needless.
+func (r *round) runStage(ctx context.Context, n int) {
+	stage, t, runs := r.begin(ctx, n)
+	if runs {
+		r.takeTurn(t.ctx, stage, t)
 	}
-	if r.open != nil {
-		return
-	}
-	r.reviewGuess(turn)
-	r.hasFailed.CompareAndSwap(false, turn.exit == verdict.ExitViolated)
-	r.announced = append(r.announced, turn.Stage)
-	if turn.NotRun != "" || r.beginsAgain() {
-		return
-	}
-	sofar := r.result(l)
-	r.publish(sofar)
-	if !r.finished.add(turn, r.known.Snapshot()) { // the user has seen it
-		return
-	}
-	if r.o.Ended != nil && r.err == nil {
-		sofar.Stages = r.announced
-		r.err = r.o.Ended(reports.NewCombined(sofar))
-	} else if r.route != nil || !l.areFinalBefore(l.needed()) { // otherwise the verdict follows at once
-		r.tellFinding(turn)
-		r.tellQuestions(turn)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.due = slices.DeleteFunc(r.due, func(name string) bool { return name == stage.Name })
+	if t != nil {
+		r.conclude(ctx, t)
 	}
 }
 
-func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
-	r.checked.Store(int64(check.Took))
-	r.err = check.err
-	if check.Fits { // an earlier turn of the check may have failed
-		r.failure.Store(nil)
+// begin gives the n-th stage its turn; nil if it gets none. A turn that does not run says why.
+func (r *round) begin(ctx context.Context, n int) (_ probe.Stage, _ *turn, runs bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	stage := r.stages[n]
+	if r.turns[n] != nil || !r.needs(n) || r.setback.exists() {
+		return stage, nil, false
 	}
-	if !r.beginsAgain() {
-		r.showSetup(ctx)
+	if n == 0 {
+		if r.turns[0] = r.finished.takeCheck(); r.turns[0] != nil {
+			return stage, r.turns[0], false
+		}
 	}
-	if r.route != nil && !r.beginsAgain() {
-		r.route.checked()
-	}
-	known := r.known.Snapshot()
+	t := &turn{index: n, show: &heldProgress{}}
+	t.Name, t.StageName, r.turns[n] = stage.Name, stage.Name, t
 	switch {
-	case ctx.Err() != nil, check.OutOfTime:
-	case r.err == nil && r.wantsAnswer(check.Questions):
-		r.open, check.stops = check.Questions, "the check has questions"
-	case !check.Fits:
-		check.stops = "the check did not pass"
-	case r.beginsAgain():
-		check.stops = interrupted
-		r.keepCheck(check)
-	case r.route != nil && r.route.of.Needless:
-		check.stops = "the route needs no test"
-	case len(check.Repeats) > 0:
-		r.finished = finished{}
-		leaveOutDuplicates(l)
-	case known.Decided(): // a search that has begun beside the check does not know that
-		l.stopAfter(0)
-		l.likely = probe.Explore
-	default:
-		l.halfway = known.MayStopHalfway()
+	case stage.LeftOut != "":
+		t.NotRun, t.LeftOut, t.Skipped = stage.LeftOut, true, stage.Skipped
+	case stage.HasResult():
+	case ctx.Err() != nil:
+		t.NotRun = interrupted
+	case r.followsFailure(stage):
+		t.NotRun = "the test has failed; --all goes on"
+	case time.Until(r.shared.Deadline) <= 0:
+		t.NotRun, t.OutOfTime = "the time was over", true
+	}
+	if t.NotRun != "" {
+		return stage, t, false
+	}
+	t.ctx, t.cancel = context.WithCancelCause(ctx)
+	t.Progress, t.Covered, t.Last, t.Rests = t.show, r.covers(stage.CoveredBy), r.haveAllBegun, r.rests
+	t.HasFailed = r.hasFailed(func(*turn) bool { return true })
+	r.showNext()
+	return stage, t, true
+}
 
-		if known.Serving.Premature {
-			l.crashFirst()
-		}
-		r.finished.restore(l, known)
+// showNext puts the first stage that runs on the screen, unless one is there.
+func (r *round) showNext() {
+	at := slices.IndexFunc(r.turns, (*turn).runs)
+	if at >= 0 && !r.shown.runs() && r.o.Progress != nil {
+		r.shown = r.turns[at]
+		r.shown.show.showOn(r.o.Progress(r.shown.StageName))
 	}
 }
 
-// leaveOutDuplicates keeps the stages that a route needs which does its work again.
-func leaveOutDuplicates(l *lane) {
-	l.stopAfter(0)
-	for n := 1; n < len(l.plan); n++ {
-		if s := &l.plan[n]; !slices.Contains([]string{probe.Compete, probe.Flow, probe.Timers}, s.Name) {
-			s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
-			l.turns[n] = nil
-		}
-	}
+func (r *round) hasFailed(is func(*turn) bool) bool {
+	return slices.ContainsFunc(r.turns, func(t *turn) bool { return t.isFinal() && t.exit == verdict.ExitViolated && is(t) })
 }
 
-// result has the final results so far. With another stage, it cannot pass.
-func (r *round) result(l *lane) combined.Result {
+// followsFailure reports whether a stage stands in for crash points that have failed. It would wait for the same fault again.
+func (r *round) followsFailure(stage probe.Stage) bool {
+	isCrashes := func(t *turn) bool { return combined.Whole(t.StageName) == probe.CrashPoints }
+	return !r.o.All && slices.Contains(r.standIn, stage.Name) && r.hasFailed(isCrashes)
+}
+
+// covers reports whether the stage of a name has passed, or still can.
+func (r *round) covers(name string) bool {
+	n := r.indexOf(name)
+	return n >= 0 && (!r.turns[n].isFinal() || r.turns[n].exit == verdict.ExitHeld)
+}
+
+// indexOf finds a stage that is a part of the test; -1 for none.
+func (r *round) indexOf(name string) int {
+	return slices.IndexFunc(r.stages, func(s probe.Stage) bool { return s.Name == name && s.LeftOut == "" })
+}
+
+// haveAllBegun reports whether no stage will need a testbed any more.
+func (r *round) haveAllBegun() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.route == nil && !r.hasOpenStage(func(s probe.Stage, t *turn) bool { return t == nil && s.Demand != probe.Waits })
+}
+
+// result has the final results so far. With another stage, it cannot pass. No stage may end meanwhile.
+func (r *round) result() combined.Result {
 	of := r.o.Target
 	result := combined.Result{
 		Name: of.Name, Target: r.o.File, Accept: of.Accept, Declined: of.Untested, Consumer: of.Consumes(), Network: unnamed.Network(of),
 		Request: titleOf(of) + bodyOf(of), Depth: r.depth(), Budget: r.budget(), Took: time.Since(r.began),
 	}
-	stopped := interrupted
-	for n, planned := range l.plan {
-		s := combined.Stage{Name: planned.Name, NotRun: cmp.Or(planned.LeftOut, stopped), LeftOut: planned.LeftOut != "", Skipped: planned.Skipped}
-		if turn := l.turns[n]; turn.isFinal() {
-			s, stopped = turn.Stage, cmp.Or(turn.stops, stopped)
+	for n, planned := range r.stages {
+		s := combined.Stage{Name: planned.Name, NotRun: cmp.Or(planned.LeftOut, interrupted), LeftOut: planned.LeftOut != "", Skipped: planned.Skipped}
+		if !r.needs(n) {
+			s.NotRun = cmp.Or(planned.LeftOut, r.stops)
 		}
-		result.Stages = append(result.Stages, r.finished.orFinding(s, of.Accept))
+		if turn := r.turns[n]; turn.isFinal() {
+			s = turn.Stage
+		}
+		s = r.finished.orFinding(s, of.Accept)
+		s.Tier = tierOf(planned)
+		result.Stages = append(result.Stages, s)
 	}
 	if check := &result.Stages[0]; check.Fits && result.Depth != "" {
 		check.Execution = r.shared.Execution(r.known.Snapshot(), len(check.Repeats) > 0)
 	}
 	return result
-}
-
-func (r *round) watch(turn *turn) {
-	if r.o.Progress != nil {
-		turn.show.showOn(r.o.Progress(turn.StageName))
-	}
-}
-
-func (r *round) timeLeft() time.Duration { return time.Until(r.shared.Deadline) }
-
-func (r *round) queued(wait func()) {
-	began := r.began
-	r.offTheClock(wait)
-	r.round = r.round.Add(r.began.Sub(began))
-	r.shared.Deadline = r.deadline()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
@@ -29,24 +30,20 @@ type routeTurn struct {
 	way     replayWay      // zero for an endpoint
 	foreign []replay.Place // see lookAgain
 
-	ticket  *ticket
-	board   *board
-	alone   bool   // its stages take turns, until few routes are left
-	checked func() // is called when its check has ended
-	err     error
+	board  *board
+	test   *Test // in its way; nil before its check
+	isDone bool
 }
 
-func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error) {
-	if ctx.Err() != nil {
-		return notReached(), nil
-	}
+// check begins the test of the route in its present way, and ends after its check.
+func (r *routeTurn) check(ctx context.Context) {
 	parent := r.parent
-	t := &Test{o: parent.o, route: r, postgres: parent.postgres, pool: parent.pool, ticket: r.ticket, began: time.Now()}
-	t.scheduler = parent.scheduler
+	t := &Test{o: parent.o, route: r, postgres: parent.postgres, pool: parent.pool, pace: parent.pace, began: time.Now()}
+	t.scheduler, t.timers, r.test = parent.scheduler, r.Timers, t
+	var err error
 	planned := r.of.Route
 	t.publish = func(sofar combined.Result) {
-		r.nameUsersFile(sofar.Stages)
-		r.board.set(planned, sofar)
+		r.board.set(planned, r.inUsersResult(sofar))
 	}
 	t.o.File, t.o.Out, t.o.Time, t.o.Parallel = r.own, filepath.Join(parent.o.Out, r.of.Folder), 0, 0
 	t.o.Progress, t.o.Ended, t.o.Asked, t.o.Answer = nil, nil, nil, nil
@@ -55,7 +52,7 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
 		if (r.of.mayBeIdle || r.of.onlySession) && (r.MayRepeat || r.of.kept.MayBeIgnored) {
 			r.Idle = func(does string) {
-				if !t.beginsAgain() { // it may write to a store that the next round has
+				if !t.lacksSomething() { // it may write to a store that the next round has
 					r.of.NotTested, r.of.Needless = "it "+does, true
 				}
 			}
@@ -65,17 +62,51 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 	if err != nil {
 		check := combined.Stage{Name: "check"}
 		check.Ask(verdict.Question{Kind: verdict.Unfinished, Text: parent.shared.OneLine(err)})
-		return combined.Result{Stages: []combined.Stage{check}}, err
+		t.sofar, t.err, t.isOver = combined.Result{Stages: []combined.Stage{check}}, err, true
+		return
 	}
-	if result, err = t.runRounds(ctx); r.of.Needless {
-		return combined.Result{Network: result.Network}, nil
-	}
-	r.nameUsersFile(result.Stages)
-	return result, t.o.Target.Redactor().Error(redact.Reword(err, r.inUsersTerms))
+	t.play(ctx, checkAlone, t.pace.width)
 }
 
-// nameUsersFile takes the private file of the route out of the questions.
-func (r *routeTurn) nameUsersFile(stages []combined.Stage) {
+// play takes the route to the end of a tier.
+func (r *routeTurn) play(ctx context.Context, tier combined.Tier, width func() int, rests func()) {
+	if r.test == nil && ctx.Err() != nil {
+		return
+	}
+	if r.test == nil {
+		r.checkNearest(ctx)
+	}
+	t := r.test
+	t.rests = rests
+	if !t.isOver {
+		t.play(ctx, tier, width)
+	}
+	r.isDone = t.isOver || t.round.isDone()
+	if r.isDone && t.shared != nil {
+		t.finish(ctx)
+	}
+	if r.isDone {
+		r.Timers.Leave()
+	}
+	result := r.inUsersResult(t.sofar)
+	if r.of.Needless {
+		result = combined.Result{Network: result.Network}
+	}
+	r.board.set(r.of.Route, result)
+}
+
+// err is why the test of the route could not go on.
+func (r *routeTurn) err() error {
+	if r.test == nil || r.of.Needless {
+		return nil
+	}
+	return r.test.o.Target.Redactor().Error(redact.Reword(r.test.err, r.inUsersTerms))
+}
+
+// inUsersResult takes the private file of the route out of the questions.
+func (r *routeTurn) inUsersResult(result combined.Result) combined.Result {
+	result.Stages = slices.Clone(result.Stages)
+	stages := result.Stages
 	for i := range stages {
 		questions := stages[i].Doubts().All()
 		for n := range questions {
@@ -84,6 +115,7 @@ func (r *routeTurn) nameUsersFile(stages []combined.Stage) {
 		stages[i].Open, stages[i].Questions = nil, nil
 		stages[i].Ask(questions...)
 	}
+	return result
 }
 
 // prepare writes the target file of the route, and reads it.

@@ -81,13 +81,9 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 	t.source = sourceOf(t.o)
 	results := t.newBoard(chosen)
 	t.takeTurns(ctx, turns, results)
-	failed = t.pool.Empty(ctx)
-	if cleared := t.lookAgain(ctx, turns); len(cleared) > 0 {
-		t.takeTurns(ctx, cleared, results)
-	}
 	t.tellWays(turns)
 	t.source = sourceOf(t.o) // the main endpoint may have added to the file
-	return results.whole(), errors.Join(failed, errorOfAll(turns))
+	return results.whole(), errorOfAll(turns)
 }
 
 func (t *Test) endpointRoutes(context.Context, string) (routes []*route, _ error) {

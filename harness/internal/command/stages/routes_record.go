@@ -195,7 +195,7 @@ func (t *Test) forSource(ctx context.Context, from record.Source, of target.Targ
 		t.offTheClock(func() { err = t.withPrivateLogs(ctx, of, path, run) })
 		return err
 	}
-	ctx, cancel := context.WithDeadline(ctx, t.began.Add(cmp.Or(t.o.Time, mostBudget)))
+	ctx, cancel := context.WithDeadline(ctx, t.deadline())
 	defer cancel()
 	if of.Listen {
 		return t.withPrivateLogs(ctx, of, path, run)

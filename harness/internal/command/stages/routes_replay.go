@@ -13,11 +13,11 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
 
 // This file looks for the way in which a recorded request does again what it did. The check of its route compares them.
@@ -78,39 +78,37 @@ func (w replayWay) lines() (lines []verdict.Fix) {
 	return lines
 }
 
-// runNearest tests the route in the first way that does what was recorded. Without one, its result is that of the nearest.
-func (r *routeTurn) runNearest(ctx context.Context) (combined.Result, error) {
+// checkNearest takes the first way that does what was recorded. Without one, the route has the result of the nearest.
+func (r *routeTurn) checkNearest(ctx context.Context) {
 	if r.of.kept == nil {
-		return r.run(ctx)
+		r.check(ctx)
+		return
 	}
 	ways := r.of.replays
 	if r.foreign != nil {
 		ways = []replayWay{r.way}
 	}
-	result, err := r.runIn(ctx, ways[0])
+	r.checkIn(ctx, ways[0])
 	for _, way := range ways[1:] {
 		if r.Replay.Difference == nil || r.Replay.IsFaithful() || ctx.Err() != nil {
 			break
 		}
-		nearestWay, nearest := r.way, r.Replay
-		again, failed := r.runIn(ctx, way)
-		if d := r.Replay.Difference; d != nil && d.Less(*nearest.Difference) {
-			result, err = again, failed
-		} else {
-			r.way, r.Replay = nearestWay, nearest
+		nearestWay, nearest, test := r.way, r.Replay, r.test
+		r.checkIn(ctx, way)
+		if d := r.Replay.Difference; d == nil || !d.Less(*nearest.Difference) {
+			r.way, r.Replay, r.test = nearestWay, nearest, test
 		}
 	}
-	return result, err
 }
 
-func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, error) {
+func (r *routeTurn) checkIn(ctx context.Context, way replayWay) {
 	k := r.of.kept
 	way.inMemory = way.inMemory || way.session != nil && r.parent.o.Target.Start.Replicas == 1
 	way.redirect = redirectOf(k)
 	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
 	r.Replay.Sight, r.Replay.StartCalls = k.Sight, k.StartCalls
-	return r.run(ctx)
+	r.check(ctx)
 }
 
 // redirectOf is the replayWay.redirect for a request. It names the page, since a redirect to another one may be an error.
@@ -155,13 +153,14 @@ func (r *routeTurn) inUsersTerms(text string) string {
 	return strings.ReplaceAll(text, r.own, r.file)
 }
 
-// lookAgain records once more if some replays lack changes. It returns the turns whose requests have not made those.
-func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*routeTurn) {
+// lookAgain records once more if some replays lack changes. It opens the turns again whose requests have not
+// made those, and reports whether there are any.
+func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared bool) {
 	turns = slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool {
 		return r.Replay == nil || r.Replay.Difference == nil || len(r.Replay.Difference.Missing) == 0
 	})
 	if len(turns) == 0 || ctx.Err() != nil || reachesOutside(t.o.Target) {
-		return nil
+		return false
 	}
 	var kept []*record.Kept
 	for _, r := range turns {
@@ -172,21 +171,24 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 	var looks map[*record.Kept][]replay.Look
 	log := filepath.Join(t.o.Out, filepath.Dir(recordLog), "again", filepath.Base(recordLog))
 	from := t.sources()
+	if !unnamed.Network(t.o.Target).Sealed || isExclusive(t.o.Target) {
+		_ = t.pool.Empty(ctx) // the recording reports what is still in its way
+	}
 	err := t.forSource(ctx, from, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log *os.File) (err error) {
 		looks, err = record.LookAgain(ctx, bed, from, names, kept, log)
 		return err
 	})
 	if err != nil {
 		t.tell("That has failed: " + t.shared.OneLine(err))
-		return nil
+		return false
 	}
 	for _, r := range turns {
 		k := r.of.kept
 		whole := slices.DeleteFunc(looks[k], func(l replay.Look) bool { return k.LacksWork(l.Changes) })
 		if d := r.Replay.Difference; d.IsForeign(whole) {
 			r.of.mayBeIdle = r.of.mayBeIdle || k.Method == http.MethodGet // it may have no change of its own
-			r.foreign = d.Missing
-			cleared = append(cleared, r)
+			r.foreign, r.test, r.isDone = d.Missing, nil, false
+			cleared = true
 		}
 	}
 	return cleared

@@ -1,13 +1,11 @@
 package stages
 
 import (
-	"cmp"
 	"context"
-	"math"
 	"net/http"
-	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -15,62 +13,57 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
 
-// This file puts the routes of a test into its queue, and joins their results.
-
-// routesAtOnce is two for each processor, since a test waits for about half of its time.
-func (t *Test) routesAtOnce() int {
-	if width(t.o.Target, 0) == 1 {
-		return 1
-	}
-	return cmp.Or(t.o.Parallel, usualWidth*runtime.NumCPU())
-}
+// This file puts the routes of a test through its tiers, and joins their results.
 
 func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	turns = readsLast(turns)
-	q := &queue{pool: t.pool, seats: t.routesAtOnce()}
-	alone := usualWidth*len(turns) > q.seats
-	if !alone { // the room of each route bounds its stages
-		q.seats = math.MaxInt
-	} else if q.seats > 1 && t.o.Parallel == 0 {
-		q.spare = q.seats
-		if t.shared.Short {
-			q.closed = q.seats - usualWidth
-		}
-	}
 	var shown run.Progress = &heldProgress{}
 	if t.o.Progress != nil {
 		shown = t.o.Progress("routes")
 	}
 	b.showOn(shown)
-	count := newRouteCount(shown, len(turns), len(turns) > q.seats)
 	defer shown.Done()
-	for _, turn := range turns {
-		turn.ticket, turn.alone, turn.board = q.join(), alone, b
+	places, stop := t.watchTimers(ctx, len(turns))
+	defer stop()
+	for i, turn := range turns {
+		turn.board, turn.Timers = b, places[i]
 	}
-	defer watchTimers(ctx, turns)()
-	var running sync.WaitGroup
-	for _, turn := range turns {
-		checked := make(chan struct{})
-		turn.checked = sync.OnceFunc(func() { close(checked) })
-		running.Go(func() {
-			defer turn.ticket.leave()
-			defer turn.checked()
-			defer turn.Timers.Leave()
-			turn.ticket.awaitFirst(ctx)
-			count.begin()
-			result, err := turn.runNearest(ctx)
-			turn.err = err
-			b.set(turn.of.Route, result)
-			ended := count.end()
-			if ctx.Err() == nil && ended < len(turns) { // after the last route, the whole table follows
-				b.tellEndOf(turn.of.Route, ended, len(turns))
-			}
-		})
-		if turn.own == turn.file { // the others get what it adds to the file
-			<-checked
+	t.inTiers(ctx, func(tier combined.Tier) combined.Result {
+		shown.Phase(tier.String(), int64(len(turns)))
+		t.eachRoute(ctx, turns, tier, shown)
+		switch {
+		case tier == combined.Duplicates && t.lookAgain(ctx, turns):
+			t.eachRoute(ctx, turns, tier, &heldProgress{})
+		case tier == combined.Rest:
+			t.eachRoute(ctx, turns, lastWaits, &heldProgress{})
+		}
+		return b.whole()
+	})
+}
+
+// eachRoute takes all routes to the end of a tier. If they are few, the stages of each may run side by side.
+func (t *Test) eachRoute(ctx context.Context, turns []*routeTurn, tier combined.Tier, shown run.Progress) {
+	open := slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool { return r.isDone })
+	shown.Add(int64(len(turns) - len(open)))
+	var ended atomic.Int64
+	ended.Store(int64(len(turns) - len(open)))
+	share := func() int { return max(1, t.pace.width()/len(open)) }
+	play := func(r *routeTurn, rests func()) {
+		r.play(ctx, tier, share, rests)
+		shown.Add(1)
+		if !r.isDone || ctx.Err() != nil {
+			return
+		}
+		if n := int(ended.Add(1)); n < len(turns) { // after the last route, the whole table follows
+			r.board.tellEndOf(r.of.Route, n, len(turns))
 		}
 	}
-	running.Wait()
+	rest := open
+	if len(open) > 0 && open[0].test == nil && open[0].own == open[0].file { // the others get what it adds to the file
+		play(open[0], nil)
+		rest = open[1:]
+	}
+	each(rest, func(*routeTurn) bool { return true }, t.pace.width, t.pace.spare(), play)
 }
 
 // readsLast puts recorded GET requests behind the others. They mostly fill caches, which is seldom a harm, and may need
@@ -110,7 +103,7 @@ func (t *Test) newBoard(routes []*route) *board {
 
 // notReached is the result of a route whose test has not begun.
 func notReached() combined.Result {
-	return combined.Result{Stages: []combined.Stage{{Name: "check", NotRun: interrupted}}}
+	return combined.Result{Stages: []combined.Stage{{Name: "check", Tier: combined.Duplicates, NotRun: interrupted}}}
 }
 
 func (b *board) set(route combined.Route, result combined.Result) {
@@ -158,8 +151,8 @@ func (b *board) join() combined.Result {
 
 // errorOfAll is that of the first route, if no route came past its check.
 func errorOfAll(turns []*routeTurn) error {
-	if len(turns) == 0 || slices.ContainsFunc(turns, func(r *routeTurn) bool { return r.err == nil }) {
+	if len(turns) == 0 || slices.ContainsFunc(turns, func(r *routeTurn) bool { return r.err() == nil }) {
 		return nil
 	}
-	return turns[0].err
+	return turns[0].err()
 }

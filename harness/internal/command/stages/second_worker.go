@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -24,7 +25,7 @@ import (
 type doubtedStage struct {
 	name     string
 	question string
-	likely   string // the stage that most likely shows the same mistake with one process
+	overlaps bool // two instances of a job have met. A job also runs twice after a crash
 }
 
 func isGuessed(c target.Companion) bool { return c.Found && c.Replicas == 0 && c.Every == "" }
@@ -38,14 +39,6 @@ func (t *Test) guessedWorkers() string {
 		}
 	}
 	return strings.Join(names, " and ")
-}
-
-// likelyStage names the stage that runs first after the check, and alone; "" for none.
-func (t *Test) likelyStage() string {
-	if t.doubted == nil {
-		return ""
-	}
-	return t.doubted.likely
 }
 
 // tested is the target as this round runs it.
@@ -62,15 +55,15 @@ func (t *Test) tested() target.Target {
 
 // reviewGuess takes the final result of a stage. It takes back a finding that may rest on a second process, which ends
 // the round. In the next one, it adds the question about that finding.
-func (t *Test) reviewGuess(turn *turn) {
-	fails, workers := turn.exit == verdict.ExitViolated, t.guessedWorkers()
-	if d := t.doubted; d != nil && d.name == turn.Name {
-		turn.doubt(rerun.AfterChange(turn.exit, d.question)...)
+func (r *round) reviewGuess(turn *turn) {
+	fails, workers := turn.exit == verdict.ExitViolated, r.guessedWorkers()
+	if d := r.doubted; d != nil && d.name == turn.Name {
+		turn.doubt(confirm.AfterChange(turn.exit, d.question)...)
 	}
 	if !fails || workers == "" || turn.IsOfRequestsAlone() {
 		return
 	}
-	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
+	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: r.o.Target.Accept}.Judge().Findings
 	worst := findings[slices.IndexFunc(findings, result.Fails)]
 	seen := fmt.Sprintf("with two processes of %s: %s", workers, strings.TrimSuffix(cmp.Or(worst.Harm, worst.Sentence), "."))
 	text := seen + ". One process has not shown that. If two ever run at once, as during a deployment, write replicas: 2 under companions. " +
@@ -79,24 +72,22 @@ func (t *Test) reviewGuess(turn *turn) {
 	if os.RemoveAll(kept) == nil && os.Rename(turn.Dir, kept) == nil { // the question is complete without the files
 		text += ". See " + filepath.Join(filepath.Base(kept), "report.html")
 	}
-	d := &doubtedStage{turn.Name, text, turn.Name}
-	if turn.OverlapsJob() { // a job also runs twice after a crash
-		d.likely = "crash-points"
-	}
-	t.doubting.CompareAndSwap(nil, d)
+	r.setback.doubted = &doubtedStage{turn.Name, text, turn.OverlapsJob()}
+	turn.exit, turn.endsTest = verdict.ExitInconclusive, false
 	turn.Stage = combined.Stage{Name: turn.Name, NotRun: seen + ". The test ended before it had tried one process"}
 }
 
 // dropGuess plans the rest of the test with one process of each worker.
-func (t *Test) dropGuess() error {
+func (t *Test) dropGuess(d *doubtedStage) error {
 	if t.o.Tell != nil {
 		t.o.Tell(fmt.Sprintf("%s has failed with two processes of %s. That number is a guess, so the test goes on with one.",
-			t.doubting.Load().name, t.guessedWorkers()))
+			d.name, t.guessedWorkers()))
 	}
-	t.doubted = t.doubting.Swap(nil)
+	t.doubted = d
 	t.finished.checked = true
-	// In the likely stage, the second process may have covered for the first.
-	t.finished.turns = slices.DeleteFunc(t.finished.turns, func(old *turn) bool { return old.Name == t.doubted.likely })
+	t.finished.turns = slices.DeleteFunc(t.finished.turns, func(old *turn) bool { // the second process may have covered for the first
+		return d.overlaps && combined.Whole(old.Name) == probe.CrashPoints
+	})
 	waits := t.known.Snapshot().Waits // the target file was not read again
 	err := t.plan()
 	t.known.Add(calibration.Calibration{Waits: waits})

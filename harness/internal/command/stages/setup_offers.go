@@ -20,32 +20,29 @@ import (
 
 // failureListener returns what the check tells of such a step. It is nil for a route whose worker the set-up of the whole
 // test has not found.
-func (t *Test) failureListener(ctx context.Context) func(preflight.Failure) {
+func (t *Test) failureListener(ctx context.Context) func(preflight.Failure) (offers bool) {
 	t.failure.Store(nil)
-	t.offering.Store(false)
 	if t.route != nil && t.route.parent.failure.Load() != nil {
 		return nil
 	}
 	mayAsk, asked := t.o.Answer != nil, slices.Clone(t.asked)
-	return func(f preflight.Failure) {
+	return func(f preflight.Failure) bool {
 		if t.route != nil && (t.route.file != t.o.File || !f.GoesOn) { // the result of the route tells
-			return
+			return false
 		}
 		t.failure.Store(&f)
 		q := t.questionAbout(f, "")
-		switch {
-		case !f.GoesOn:
-		case mayAsk && len(q.Fixes) > 0 && !slices.ContainsFunc(asked, q.Same):
-			t.offering.Store(true)
-		default:
+		offers := f.GoesOn && mayAsk && len(q.Fixes) > 0 && !slices.ContainsFunc(asked, q.Same)
+		if f.GoesOn && !offers {
 			t.showSetup(ctx)
 		}
+		return offers
 	}
 }
 
 // offerWorkers follows a round that was ended for this question. The test begins again, whatever the answer is.
-func (t *Test) offerWorkers(ctx context.Context) error {
-	err := t.addLacks()
+func (t *Test) offerWorkers(ctx context.Context, s setback) error {
+	err := t.addLacks(s)
 	if err != nil {
 		return err
 	}
@@ -80,7 +77,7 @@ func (t *Test) offerCandidates(ctx context.Context, why string, failed error) (a
 	t.showSetup(ctx)
 	err := t.ask(ctx, []verdict.Question{q})
 	if err != nil || t.o.Target.Digest() == before.Digest() && slices.Equal(t.o.Target.Data, before.Data) {
-		if !t.offering.Load() {
+		if !f.GoesOn {
 			t.o.Target = before // it knows the tokens of this round
 		}
 		return false, errors.Join(failed, err)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -27,13 +26,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/timers"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -43,10 +41,10 @@ type Options struct {
 	File       string        // of the target, for the commands that repeat a finding
 	Out        string        // directory of the reports
 	Seed       uint64        // of the scenarios
-	Time       time.Duration // limit for all stages; 0 follows the speed of the service
+	Time       time.Duration // limit for the whole test; 0 gives each route RouteTime
 	All        bool          // go on after a stage has found doubled or lost work
 	Thorough   bool          // run all stages and crash points, also for a target file from version 4
-	Parallel   int           // stages at a time; 0 is two, or more for a service that mostly waits
+	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
 	Only, Skip []string      // names of stages
 	BinDir     string        // of PostgreSQL; "" detects it
 
@@ -74,17 +72,8 @@ type Options struct {
 	Answer func(context.Context, []verdict.Question) (target.Target, error)
 }
 
-// The time of a test without --time. The searches for orders have no end of their own, so they share a budget that
-// follows from the time of the check. All other stages end by themselves, and get up to mostBudget.
-const (
-	leastBudget     = 2 * time.Minute
-	mostBudget      = 15 * time.Minute
-	budgetPerChecks = 40
-)
-
-func measuredBudget(check time.Duration) time.Duration {
-	return min(max(leastBudget, (budgetPerChecks*check).Round(time.Minute)), mostBudget)
-}
+// RouteTime bounds each route, and the recording, of a test without a time of its own.
+const RouteTime = 15 * time.Minute
 
 // Test is a test whose stages are planned.
 type Test struct {
@@ -95,29 +84,28 @@ type Test struct {
 	shared    *probe.Test            // what the stages share
 	postgres  *testbed.Postgres      // of the testbeds whose server no fault strikes
 	pool      *pool.Pool             // of all routes
-	ticket    *ticket                // nil for the test that has the routes
+	pace      *pace                  // the same
+	timers    *timers.Place          // nil if time passes in the turn of its stage
 	publish   func(combined.Result)  // takes the result so far
-	began     time.Time              // later by the time that the test has waited for the user, or for downloads
-	round     time.Time              // when the check last began
-	checked   atomic.Int64           // how long the check took; 0 while it runs
-	hasFailed atomic.Bool            // in this round; a new one might not find that again
+	began     time.Time              // later by the time that the test has waited for the user, for downloads, or for other routes
+	paused    time.Time              // when the route has last ended a tier
 	known     *calibration.Collector // what the stages of this round have found out
-	checking  context.Context        // ends with the first turn of the check
-	endCheck  func()
+	round     *round                 // nil until the plan begins to run
+	rests     func()                 // is told of a long wait; may be nil
+	sofar     combined.Result
+	err       error // that ends the test
+	isOver    bool  // no further stage runs
 	finished  finished
-	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
-	retried   atomic.Bool                        // the test has begun again with the same target file
-	doubting  atomic.Pointer[doubtedStage]       // in this round
-	doubted   *doubtedStage                      // in an earlier one
+	retried   atomic.Bool   // the test has begun again with the same target file
+	doubted   *doubtedStage // in an earlier round
 	source    combined.Source
+	savedWait time.Duration      // that was written into the target file
 	asked     []verdict.Question // the user has seen them
 
-	setup    setupSummary                      // see summary
-	failure  atomic.Pointer[preflight.Failure] // of the set-up in this round
-	offering atomic.Bool                       // this round ends, so that the user can choose a worker
+	setup   setupSummary                      // see summary
+	failure atomic.Pointer[preflight.Failure] // of the set-up in this round
 
 	launched shortcut.Book // see shortcuts
-	kept     *turnList     // of this round, whose results no reload explains
 
 	sources func() record.Source // gives that of each recording
 	files   foundFiles           // of its routes
@@ -131,6 +119,10 @@ type Test struct {
 
 // New plans a test. It refuses a choice of stages that does not fit the target.
 func New(o Options) (*Test, error) {
+	o.Only = slices.Clone(o.Only)
+	for i, name := range o.Only { // chosen stages are not split
+		o.Only[i] = combined.Whole(name)
+	}
 	t := &Test{o: o, scheduler: probe.HasScheduler(o.Target)}
 	if !hasRoutes(o.Target) && len(o.Routes)+o.Shards > 0 {
 		return t, fmt.Errorf("--route, --shard: %s has one request; they need endpoints or record", o.File)
@@ -138,15 +130,9 @@ func New(o Options) (*Test, error) {
 	return t, t.plan()
 }
 
-func (t *Test) deadline() time.Time { return t.route.limit(t.began.Add(cmp.Or(t.o.Time, mostBudget))) }
+func (t *Test) deadline() time.Time { return t.route.limit(t.began.Add(t.budget())) }
 
-// budget ends before the deadline, unless Options.Time is set.
-func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, measuredBudget(t.checkTook())) }
-
-// checkTook is the time of the check, or its time so far.
-func (t *Test) checkTook() time.Duration {
-	return cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))
-}
+func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, RouteTime) }
 
 // Run runs the stages, and saves the reports. Of the stages, only the check returns its error: it ends the test. The
 // errors of the others are in the result. If the service uses a store or a provider that the target file lacks, Run
@@ -171,9 +157,13 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 			return reports.Combined{}, failed
 		}
 	}
-	t.pool = pool.One(t.postgres)
+	t.pool = pool.New(t.postgres, t.tell)
+	t.pace = newPace(t.pool, t.o)
 	sofar := saveInterim(ctx, t.save)
-	t.publish = func(r combined.Result) { sofar.set(combined.Saved{Result: r, Source: t.source}) }
+	t.publish = func(r combined.Result) {
+		t.pace.noteResult(r)
+		sofar.set(combined.Saved{Result: r, Source: t.source})
+	}
 	run := t.runOne
 	if hasRoutes(t.o.Target) {
 		run = t.runRoutes
@@ -208,48 +198,6 @@ func closeAtInterruption(ctx context.Context, closeIdle func(context.Context) er
 	}
 }
 
-// runOne tests a target with one route, whose room bounds its stages.
-func (t *Test) runOne(ctx context.Context) (combined.Result, error) {
-	q := &queue{pool: t.pool, seats: math.MaxInt}
-	t.ticket = q.join()
-	defer t.ticket.leave()
-	return t.runRounds(ctx)
-}
-
-// runRounds tests one route. After a change of its target file it checks again, and goes on with the open stages.
-func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed error) {
-	for again := true; again && failed == nil; {
-		if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
-			result = t.notBegun(failed)
-			break
-		}
-		var open []verdict.Question
-		userdata.LoginsOf(t.o.Target).Follow()
-		t.shared.SetupFailed = t.failureListener(ctx)
-		round, stop := t.untilLack(ctx)
-		result, open, failed = t.runStages(round)
-		stop()
-		switch t.saveWait(); {
-		case t.lacksSomething() && ctx.Err() != nil:
-			again, failed = false, errors.Join(failed, t.addLacks())
-		case t.offering.Load() && ctx.Err() == nil:
-			t.offTheClock(func() { failed = t.offerWorkers(ctx) })
-		case t.lacksSomething(): // the lack may have caused the error
-			t.doubting.Store(nil)
-			failed = t.addLacks()
-		case t.doubting.Load() != nil && ctx.Err() == nil:
-			failed = t.dropGuess()
-		case len(open) > 0:
-			t.showSetup(ctx)
-			t.offTheClock(func() { failed = t.ask(ctx, open) })
-		default:
-			t.offTheClock(func() { again, failed = t.offerAfterCheck(ctx, result, failed) })
-		}
-	}
-	result.Network = unnamed.Network(t.o.Target)
-	return result, failed
-}
-
 // offTheClock runs what counts neither towards the limit nor towards the time of the test.
 func (t *Test) offTheClock(do func()) {
 	began := time.Now()
@@ -257,18 +205,21 @@ func (t *Test) offTheClock(do func()) {
 	t.began = t.began.Add(time.Since(began))
 }
 
+// onTheClock begins a tier. The time since the last one has gone to other routes.
+func (t *Test) onTheClock() (pause func()) {
+	if t.route != nil && !t.paused.IsZero() {
+		t.began = t.began.Add(time.Since(t.paused))
+	}
+	t.shared.Deadline = t.deadline()
+	return func() { t.paused = time.Now() }
+}
+
 // share gives the stages their pool, their time, and the way to the user.
-func (t *Test) share() {
+func (t *Test) share(ctx context.Context) {
 	s := t.shared
 	s.Pool, s.Deadline = cmp.Or(s.Pool, t.pool.For(t.route.recorded())), t.deadline()
-	s.Tell, t.kept = t.tellOfRoute, new(turnList)
-	s.WantsAnswer, s.Show = t.wantsAnswer, t.show
-	s.Repaired = t.noteRepairs
-	s.RanOut = func(why string) {
-		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
-			t.noteRepairs(repairs)
-		}
-	}
+	s.Tell, s.MayRepair = t.tellOfRoute, t.mayRepair
+	s.WantsAnswer, s.Show, s.SetupFailed = t.wantsAnswer, t.show, t.failureListener(ctx)
 	s.Searches = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Name == probe.Explore && s.LeftOut == "" })
 	s.Explores = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Demand.Explores() && s.LeftOut == "" })
 }

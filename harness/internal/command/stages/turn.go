@@ -5,118 +5,73 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// state is how far a turn has come.
-type state int
-
-const (
-	running   state = iota
-	ended           // its result has not been looked at
-	suspected       // the stage needs a second turn
-	confirmed       // it gets no further one
-	final           // its result is that of the stage
-)
-
-// turn is one run of a stage, with what its lane knows about it.
+// turn is the run of a stage.
 type turn struct {
 	probe.Turn
 	probe.Outcome
 
-	index    int // in the plan
-	state    state
-	earlier  *turn // of the same stage; nil for none
-	first    *turn // the one among those whose result this one confirms alone; nil for none
-	again    rerun.Repetition
-	began    time.Time // with the void turns before it
-	waits    int       // see waitsPerStart
-	show     *heldProgress
-	news     chan<- struct{} // see lane
-	cancel   context.CancelCauseFunc
-	underWay atomic.Bool
-	rests    atomic.Int32 // its waits that need no processor
-	beside   bool         // another stage has run beside it
-	stops    string       // why the later stages are needless; "" if they are not
+	index        int // in the plan
+	ctx          context.Context
+	cancel       context.CancelCauseFunc // nil if the stage does not run
+	show         *heldProgress
+	ended, final bool
 
 	// takeTurn sets these.
-	learned  calibration.Collector
-	spent    meter      // with the earlier turns of its stage
-	shown    rerun.Turn // by its stage
-	isCutOff bool
-	err      error
-	exit     int // of the stage by itself
-	endsTest bool
+	discarded bool // its result is not needed
+	isCutOff  bool
+	err       error
+	exit      int // of the stage by itself
+	endsTest  bool
 }
 
-func (t *turn) runs() bool    { return t != nil && t.state == running }
-func (t *turn) isFinal() bool { return t != nil && t.state == final }
-
-// rest lets the stage of another route run until a long wait ends.
-func (t *turn) rest(wait context.Context) {
-	t.rests.Add(1)
-	signal(t.news)
-	context.AfterFunc(wait, func() {
-		t.rests.Add(-1)
-		signal(t.news)
-	})
-}
+func (t *turn) runs() bool    { return t != nil && t.cancel != nil && !t.ended }
+func (t *turn) isFinal() bool { return t != nil && t.final }
 
 // takeTurn runs a stage, and ends it as Ctrl-C does when its time is over. An error leaves the stage open.
 func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
+	defer turn.cancel(nil)
 	if stage.HasResult() { // nothing erases it
 		ctx = context.WithoutCancel(ctx)
 	}
-	if turn.earlier != nil {
-		turn.spent.add(turn.earlier.spent.total())
-	}
-	limited, cancel := context.WithCancel(cost.Watch(ctx, turn.spent.add))
+	ctx, stopWatching := t.untilLack(ctx, stage)
+	defer stopWatching()
+	var spent meter
+	began := time.Now()
+	limited, cancel := context.WithCancel(t.shortcuts().Open(cost.Watch(ctx, spent.add)))
 	defer cancel()
-	if !stage.HasResult() {
-		spared := time.Duration(stage.Spares * float64(t.shared.Deadline.Sub(turn.began)))
-		defer time.AfterFunc(time.Until(t.shared.Deadline)-spared, cancel).Stop()
+	if left := time.Until(t.shared.Deadline); !stage.HasResult() {
+		defer time.AfterFunc(left-time.Duration(stage.Spares*float64(left)), cancel).Stop()
 	}
-
 	turn.show.Phase("running", 0)
-	t.calibrate(stage, turn)
-	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
+	turn.Known, turn.MayShare = t.known.Snapshot(), pool.Applies(t.o.Target)
+	turn.Target, turn.Dir = turn.Known.Complete(t.shared.Target), filepath.Join(t.o.Out, stage.Name)
 	err := os.MkdirAll(turn.Dir, 0o755)
 	takeBack := probe.MarkFolder(turn.Dir)
-	isLate := turn.earlier.isVoid() && (ctx.Err() != nil || turn.earlier.shown.Stopped)
-	if isLate {
-		cancel()
-	} else if err == nil {
-		err = t.play(linger.WithLimit(limited), stage, turn)
+	if err == nil {
+		turn.Outcome, err = t.shared.Play(linger.WithLimit(limited), stage, turn.Turn)
 	}
 	turn.show.Done()
-	turn.Took = time.Since(turn.began)
-	turn.Cost = turn.spent.total()
-	if turn.isVoid() && !linger.IsDiscarded(ctx) {
-		err = takeBack()
-		if err == nil {
-			return
-		}
-		turn.again = rerun.Stands
-	}
-	if stage.Demand == probe.Checks {
+	turn.Name, turn.Took, turn.Cost = stage.Name, time.Since(began), spent.total()
+	if stage.Demand == probe.Checks && !turn.Anew && !turn.Setback.Exists() {
 		t.settleLogins(ctx)
-		t.endCheck()
 	}
-
 	switch {
-	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
-		turn.err = takeBack()
+	case linger.IsDiscarded(ctx), turn.Anew: // it was cut off anywhere, so its files mean nothing
+		turn.discarded, turn.err = true, takeBack()
 		_ = os.Remove(turn.Dir) // only if it is empty
 	case ctx.Err() != nil:
 		turn.cutOff(verdict.Question{Kind: verdict.Interrupted, Text: interrupted})
@@ -132,12 +87,47 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	turn.exit, turn.endsTest = turn.Exit(t.o.Target.Accept), endsTest(t.o.Target.Accept, turn.Stage)
 }
 
-// cutOff says why a stage was cut off. Its doubts that name no place may only follow from that.
+// shortcuts are those of all routes.
+func (t *Test) shortcuts() *shortcut.Book {
+	if t.route != nil {
+		return &t.route.parent.launched
+	}
+	return &t.launched
+}
+
+// cutOff says why a stage was cut off. Its doubts that name neither a place nor a finding may only follow from that.
 func (t *turn) cutOff(why verdict.Question) {
-	d := t.Doubts().Without(func(q verdict.Question) bool { return q.Place == "" })
+	d := t.Doubts().Without(func(q verdict.Question) bool { return q.Place == "" && q.Owner == "" })
 	t.Open, t.Questions = d.Open, d.Questions
 	t.isCutOff = true
 	t.Ask(why)
+}
+
+// doubt makes a turn inconclusive, if there is a question.
+func (t *turn) doubt(questions ...verdict.Question) {
+	if len(questions) > 0 {
+		t.exit, t.endsTest = verdict.ExitInconclusive, false
+		t.Ask(questions...)
+	}
+}
+
+// standsBeside reports whether the result of a turn counts for now, although its round needs a repair. A stage that the
+// repair of another one has cut off stays open. What a new plan replaces is still the result if none can be made.
+func (t *turn) standsBeside(s setback) bool {
+	return s.replans() || !t.isCutOff && t.NotRun != interrupted
+}
+
+// proved has the checks by which a turn fails its route while the test goes on. With accepted findings, each harm counts.
+func (t *turn) proved(accepted []target.Accepted) (news calibration.Calibration) {
+	if t.exit != verdict.ExitViolated || len(accepted) > 0 {
+		return news
+	}
+	for _, f := range (combined.Result{Stages: []combined.Stage{t.Stage}}).Judge().Findings {
+		if !result.DoublesOrLoses(f.Violation) {
+			news.Proved = append(news.Proved, f.Invariant)
+		}
+	}
+	return news
 }
 
 // endsTest reports whether a stage has a finding after which the others are needless. Any other, such as a 400 for the

@@ -39,6 +39,9 @@ type Calibration struct {
 	Assumed       []string        // of invented answers
 	LosesSetup    bool            // after a restart, a request works only with a new setup. So no stage kills the server
 
+	// Proved are the checks by which the route has failed, although they cost no work. No later failure of one needs a replay.
+	Proved []string
+
 	// The searches for orders find these.
 	Explored        *Explored // nil before the first schedule
 	OrderedAll      bool      // the search among duplicates has passed, and no work lies outside its steps
@@ -47,10 +50,33 @@ type Calibration struct {
 	LastingRefusals []string  // answers that a key has kept after its success
 
 	// The crash points find these.
-	Takeover  time.Duration // from a request until a retry took over its key; 0 if no claim has expired
-	Recovered time.Duration // the longest from a killed request with several commits until the success of its retry
-	ClaimsAge bool          // a retry has taken over a key whose times the test had set back
-	StruckAll bool          // they have reached all of the work, and left no open key in doubt
+	Struck       []string      // the names of the points that have run
+	StruckWork   []Sender      // whose steps those have struck
+	LeftOpen     bool          // a key got no final answer
+	WaitedInVain bool          // for a claim to expire
+	ClaimLasts   time.Duration // in real time; 0 if no key has waited for long
+	Takeover     time.Duration // from a request until a retry took over its key; 0 if no claim has expired
+	Recovered    time.Duration // the longest from a killed request with several commits until the success of its retry
+	ClaimsAge    bool          // a retry has taken over a key whose times the test had set back
+	StruckAll    bool          // they have reached all of the work, and left no open key in doubt
+}
+
+// Sender is an actor of the crash points, with a store that it uses.
+type Sender struct {
+	Actor int
+	Store schedule.Store
+}
+
+// SenderOf returns that of a step.
+func SenderOf(s schedule.Step) Sender { return Sender{s.Actor, s.Store} }
+
+// OfPoints says where the usual crash points have struck.
+func OfPoints(r schedule.CrashResult) (news Calibration) {
+	for _, p := range r.Points {
+		news.Struck = append(news.Struck, schedule.NameOf(p))
+		news.StruckWork = schedule.AddNew(news.StruckWork, SenderOf(r.Steps[p.Step-1]))
+	}
+	return news
 }
 
 // Serving is what the first requests show of a service.
@@ -115,10 +141,17 @@ func (c Calibration) With(news Calibration) Calibration {
 		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,
 		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
 
-		Takeover:  max(c.Takeover, news.Takeover),
-		Recovered: max(c.Recovered, news.Recovered),
-		ClaimsAge: c.ClaimsAge || news.ClaimsAge,
-		StruckAll: c.StruckAll || news.StruckAll,
+		Proved: union(c.Proved, news.Proved),
+
+		Struck:       union(c.Struck, news.Struck),
+		StruckWork:   schedule.AddNew(slices.Clip(c.StruckWork), news.StruckWork...),
+		LeftOpen:     c.LeftOpen || news.LeftOpen,
+		WaitedInVain: c.WaitedInVain || news.WaitedInVain,
+		ClaimLasts:   max(c.ClaimLasts, news.ClaimLasts),
+		Takeover:     max(c.Takeover, news.Takeover),
+		Recovered:    max(c.Recovered, news.Recovered),
+		ClaimsAge:    c.ClaimsAge || news.ClaimsAge,
+		StruckAll:    c.StruckAll || news.StruckAll,
 	}
 }
 
@@ -134,6 +167,14 @@ func (c Calibration) Complete(t target.Target) target.Target {
 	return c.Waits.Complete(t)
 }
 
+// AtRealSpeed returns the calibration without short sleeps.
+func (c Calibration) AtRealSpeed() Calibration {
+	shortened := c.Waits.Sleeps.Assumption()
+	c.Assumed = slices.DeleteFunc(slices.Clone(c.Assumed), func(line string) bool { return line == shortened })
+	c.Waits.Sleeps = nil
+	return c
+}
+
 // Renewal says how the operations are made.
 func (c Calibration) Renewal() renewal.Way { return *cmp.Or(c.Way, &renewal.Way{}) }
 
@@ -146,9 +187,6 @@ func (c Calibration) Effects() []duty.Effect { return cmp.Or(c.Work, &Work{}).Ef
 
 // Decided reports whether the controls of the check end the test.
 func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }
-
-// MayStopHalfway reports whether a failure can leave a request half done, since no transaction joins all its effects.
-func (c Calibration) MayStopHalfway() bool { return c.Check != nil && c.Check.Pace.Effects > 1 }
 
 // Timers are those that the project's own code has set; none before the controls.
 func (c Calibration) Timers() speed.Timers { return cmp.Or(c.Work, &Work{}).Timers }

@@ -22,7 +22,7 @@ func (l *Learner) confirmDoubled(ctx context.Context, prepare Prepare) {
 	if !l.MayDecide || !waits || !l.createsAgain() {
 		return
 	}
-	l.ops.Configure(operation.Options{Plain: func() operation.Operation { return Fresh(prepare, len(l.sent)) }})
+	l.ops.Configure(operation.Options{Plain: func(int) operation.Operation { return Fresh(prepare, len(l.sent)) }})
 	judged := invariant.JudgeEffects(l.observer.Model().Controls())
 	found := operation.Finding{Violated: judged.Violated, Tentative: true}
 	l.confirmed, _ = l.ops.ConfirmBy(ctx, found, func() (bool, error) { // after an error, the stages run as usual

@@ -46,14 +46,3 @@ func (o Options) neededBound() int {
 	}
 	return enough
 }
-
-// Preview returns options whose search ends after a number of schedules, unless it has a violation by then. Its result
-// is then neither complete nor open.
-func Preview(o Options, schedules int) Options {
-	o.preview = schedules
-	return o
-}
-
-func (s *search) isPreviewOver() bool {
-	return s.opts.preview > 0 && s.found == nil && s.result.Schedules >= s.opts.preview
-}

@@ -116,8 +116,10 @@ type CrashPlan struct {
 	pastFindings bool        // see PastFindings
 	kills        ChooseKills // see WithInnerKills
 	owner        string      // see OfJob
+	onlyFirst    bool        // set by FirstPoints
+	done         []string    // names of points that have run
 
-	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
+	// SlowFirst begins with the points that keep a request waiting.
 	SlowFirst bool
 	// Short, with ByClass, breaks a connection only once between two durable effects. Each step still gets an error.
 	Short bool
@@ -209,7 +211,7 @@ func (c *crash) all(stopped context.Context) error {
 	steps := c.result.Steps
 	for _, fault := range c.plan.Faults {
 		for n, step := range steps {
-			if fault.possible(n, step) {
+			if fault.possible(n, step) && !c.isDone(plannedPoint{fault: fault, step: n}) {
 				c.points++
 			}
 		}
@@ -219,7 +221,7 @@ func (c *crash) all(stopped context.Context) error {
 		var group errgroup.Group
 		group.SetLimit(settling)
 		for n, step := range steps {
-			if !fault.possible(n, step) {
+			if !fault.possible(n, step) || c.isDone(plannedPoint{fault: fault, step: n}) {
 				continue
 			}
 			if stopped.Err() != nil {
@@ -262,10 +264,13 @@ func (r *scheduleRun) first(ctx context.Context) (*schedule.Step, Moment, error)
 	return nil, m, nil
 }
 
+// pointReplays is how often a point may run again: after the end of parking, and to confirm its finding.
+const pointReplays = 4
+
 // point injects a fault at its step, heals it, and judges the key, in group where nothing has to wait for that.
 func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group) error {
 	n, fault, without, missed := p.step, p.fault, 0, 0
-	for range pointTries + 1 { // one more for the end of parking
+	for range pointTries + pointReplays {
 		r, err := c.stage.begin(ctx, c.scenario)
 		if err != nil {
 			return err
@@ -296,6 +301,9 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 			return errors.Join(err, released)
 		}
 		if !struck {
+			if without+missed == pointTries {
+				break
+			}
 			if c.didWithout(instead) {
 				without++
 			} else if missed++; missed == 2 && c.plan.Refresh != nil {

@@ -139,6 +139,12 @@ func (c *crash) byClass(stopped context.Context) error {
 		plan[restRound] = oneForFurtherSteps(plan[restRound], plan[classRound])
 		plan[classRound] = append(plan[classRound], planDeadlocks(c.named, c.plan.Faults, slices.Concat(plan[:]...))...)
 	}
+	if c.plan.onlyFirst {
+		plan = keepFirst(plan)
+	}
+	for round := range plan {
+		plan[round] = slices.DeleteFunc(plan[round], c.isDone)
+	}
 	points := slices.Concat(plan[:]...)
 	if c.plan.SlowFirst {
 		slices.SortStableFunc(points[:len(points)-len(plan[restRound])], func(a, b plannedPoint) int {

@@ -37,10 +37,11 @@ func (c *crash) inside(stopped context.Context) error {
 		if err != nil {
 			return fmt.Errorf("find the writes of a %s: %w", c.stage.words().Attempt, err)
 		}
+		writes = slices.DeleteFunc(writes, func(w store.Write) bool { return slices.Contains(c.plan.done, nameOfWrite(w)) })
 		c.points += len(writes)
 		for _, w := range writes {
 			c.result.Steps = append(c.result.Steps, schedule.Step{Kind: schedule.Statement, Store: schedule.Other, SQL: w.String(), Form: w.String()})
-			switch name := writeFails.Name + " " + w.String(); {
+			switch name := nameOfWrite(w); {
 			case stopped.Err() != nil:
 				c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", len(c.result.Points), c.points))
 			case c.isOver(), c.plan.Claim != nil && !c.plan.Claim(name):
@@ -53,6 +54,8 @@ func (c *crash) inside(stopped context.Context) error {
 	}
 	return nil
 }
+
+func nameOfWrite(w store.Write) string { return writeFails.Name + " " + w.String() }
 
 // beginAfter begins the scenario, and calls prepare between its setup and its request.
 func (c *crash) beginAfter(ctx context.Context, prepare func() error) (*scheduleRun, error) {
@@ -87,7 +90,8 @@ func (c *crash) findWrites(ctx context.Context, s store.Embedded) ([]store.Write
 // failWrite lets a write fail until the request has its answer, and judges the key.
 func (c *crash) failWrite(ctx context.Context, fault Fault, s store.Embedded, w store.Write) error {
 	point := schedule.CrashPoint{Step: len(c.result.Steps), Kind: schedule.Statement, SQL: w.String(), Fault: fault.Name, Story: fault.Story}
-	for range pointTries {
+	point = schedule.WithName(point, nameOfWrite(w))
+	for range pointTries + pointReplays {
 		undo := func() error { return nil }
 		r, err := c.beginAfter(ctx, func() (err error) {
 			undo, err = s.FailWrite(ctx, w)

@@ -175,7 +175,7 @@ func (s *search) exploreGuided(ctx context.Context) (err error) {
 	r.Predicted, r.NotChecked = g.predicted, m.notChecked
 	s.open(m.open...)
 	switch left := g.unfinished(); {
-	case s.opts.Preemptions != Rising, s.isPreviewOver():
+	case s.opts.Preemptions != Rising:
 	case s.over():
 		r.Preemptions = s.found.Preemptions()
 	case done:

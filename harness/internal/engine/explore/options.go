@@ -44,7 +44,7 @@ type Options struct {
 	Progress func(Progress) `json:"-"`
 
 	budget    int                           // see WithBudget
-	preview   int                           // see Preview
+	likeliest bool                          // set by Likeliest
 	proves    func(*schedule.Schedule) bool // see WithProof
 	outwaited *atomic.Bool                  // see AwaitingPolls
 }

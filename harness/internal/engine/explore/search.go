@@ -47,6 +47,8 @@ func (s *search) run(ctx context.Context) (schedule.Result, error) {
 		r.Preemptions = schedule.Unbounded
 		_, err = s.all(ctx, random, o.Time)
 		r.Random = &schedule.Random{Seed: o.Seed, Chances: random.chances(len(o.Classes))}
+	case o.likeliest:
+		err = s.exploreLikeliest(ctx)
 	case isLong(s.system):
 		err = s.exploreGuided(ctx)
 	case o.Preemptions == Rising:
@@ -154,9 +156,6 @@ func (s *search) isWorst(t Trace) bool {
 
 // over tells whether the search has found what it looked for.
 func (s *search) over() bool {
-	if s.isPreviewOver() {
-		return true
-	}
 	if s.found != nil && !s.opts.KeepGoing && (s.hasLookedEnough() || s.opts.minorIsEnough()) {
 		return true
 	}
@@ -267,7 +266,7 @@ func (s *search) atLimit(within time.Duration) bool {
 	switch {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
-	case outwaits: // it has a schedule for each place, and ends by itself
+	case outwaits, s.opts.likeliest: // it has a schedule for each place, and ends by itself
 	case s.opts.budget > 0:
 		s.checkBudget(within)
 	case time.Since(s.began) <= within:
@@ -383,6 +382,9 @@ func (s *search) shorten(ctx context.Context) {
 	o.Preemptions = best.Preemptions() - 1
 	if full, is := s.strategy.(*fullSearch); is && full.inTurnFirst && !best.Outcome.Minor() && o.Preemptions == 0 {
 		o.Preemptions = 1 // that search has the latest switch, and the earliest one points at the cause
+	}
+	if s.opts.likeliest && !best.Outcome.Minor() && o.Preemptions == 0 {
+		o.Preemptions = 1 // the same
 	}
 	// The same rule can be broken only once in one database if the rows that show it stay.
 	again := slices.IndexFunc(best.Outcome.Violated, func(v schedule.Violation) bool { return !v.Lasting })

@@ -47,7 +47,7 @@ func (s *search) noteWaiting(t Trace) {
 }
 
 func (s *search) triesTimeouts() bool {
-	return len(s.waits) > 0 && s.stillLooks() && !s.share && !s.opts.Hurried && (s.opts.preview == 0 || s.found != nil)
+	return len(s.waits) > 0 && s.stillLooks() && !s.share && !s.opts.Hurried
 }
 
 // reserved is the part of a time that the schedules beyond the bound for a verdict leave to exploreTimeout.

@@ -30,3 +30,14 @@ func MatchesControls(ctx context.Context, r operation.Runner, controls []effect.
 	r.Await(ctx, wait.While(func() bool { return lacks(r.Changes(ctx)) }, r.Traits().WorkWithin))
 	return !lacks(r.Changes(ctx))
 }
+
+// RepeatsAnew follows MatchesControls. It reports whether a retry does work, although none did among some controls.
+func RepeatsAnew(ctx context.Context, r operation.Runner, controls effect.Facts, retry func()) bool {
+	model := effect.Classify(controls)
+	if slices.ContainsFunc(controls.Controls, func(w effect.Window) bool { return w.Kind == effect.Repetition && len(model.Work(w)) > 0 }) {
+		return false
+	}
+	r.EndWindow(ctx)
+	retry()
+	return len(model.Work(r.Changes(ctx))) > 0
+}

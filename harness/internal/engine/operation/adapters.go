@@ -30,7 +30,6 @@ type forReset struct{ *runner }
 
 func (r forReset) FinishWork(ctx context.Context)     { r.work.Finish(ctx) }
 func (r forReset) DiscardChanges(ctx context.Context) { r.window.Begin(ctx) }
-func (r forReset) NeedsLauncher() bool                { return r.findings.OnNewProcesses() }
 func (r forReset) AwaitQueues(ctx context.Context)    { r.Await(ctx, wait.Queues()) }
 
 func (r forReset) CaptureFromRest(ctx context.Context, without ...*store.Named) {
@@ -90,26 +89,16 @@ type forConfirm struct {
 	*window
 }
 
-func (r forConfirm) RestartNext(restart bool) { r.data.RestartNext(restart) }
+func (r forConfirm) Shortcuts() confirm.Shortcuts { return r.shortcuts() }
 
-func (r forConfirm) MayRestart() bool { return r.verifier.startChecked && r.verifier.startWipes == nil }
+func (forConfirm) UseLaunchers(ctx context.Context, whole bool) { shortcut.In(ctx).Suspend(whole) }
+func (forConfirm) KeepLaunchers(ctx context.Context)            { shortcut.In(ctx).CloseBook() }
 
-func (r forConfirm) Conditions() confirm.Conditions {
-	way := r.data.Way()
-	return confirm.Conditions{Rewinds: way.Rewinds, Restarts: way.Restarts, Sleeps: r.speed.Sleeps}
-}
-
-func (r forConfirm) VerifyRestart(ctx context.Context) (noStart bool, _ error) {
-	err := r.verifier.VerifyRestart(ctx)
-	wipes := r.verifier.startWipes
-	if errors.Is(wipes, target.ErrMisfit) && errors.Is(err, wipes) { // and the plain operation has shown no memory
-		return true, nil
-	}
-	return false, err
-}
-
-func (r forConfirm) Proved(ctx context.Context, checks []string) {
-	if !testbed.SkipsLauncher(r.bed) {
-		shortcut.In(ctx).Confirm(checks...)
-	}
+func (r *runner) shortcuts() confirm.Shortcuts {
+	way, servers := r.data.Way(), r.bed.Replicas
+	s := confirm.Shortcuts{NoLauncher: testbed.SkipsLauncher(r.bed), Sleeps: r.speed.Sleeps}
+	s.Rewound = way.Rewinds && !way.Restarts
+	s.Reloaded = r.reloaded && !way.Restarts
+	s.DirectRetries = r.work.Crashing && len(servers) > 1 && target.SkipsLauncher(servers[len(servers)-1])
+	return s
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 )
 
@@ -24,7 +25,7 @@ func (r *runner) Begin(ctx context.Context, p Purpose, prepare func(context.Cont
 }
 
 func (r *runner) setSpeed(p Purpose) error {
-	asleep, err := r.speed.Set(p, r.findings.OnNewProcesses())
+	asleep, err := r.speed.Set(p, r.findings.Replay() != confirm.NoReplay)
 	if len(r.speed.Sleeps) > 0 {
 		r.jobs.ExpectSleeps(asleep)
 	}
@@ -41,8 +42,10 @@ func (r *runner) prepare(ctx context.Context, p Purpose, prepare func(context.Co
 			return err
 		}
 	}
-	if p == Trial && r.findings.RestartsEachTrial() {
-		r.data.RestartNext(true)
+	if p == Trial && r.findings.Replay() != confirm.NoReplay {
+		if err := r.verifier.control(ctx); err != nil {
+			return err
+		}
 	}
 	err := r.next(ctx, prepare)
 	if err != nil || !r.sendsSetup() {

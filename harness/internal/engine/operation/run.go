@@ -41,9 +41,8 @@ func (r *runner) Conclude(ctx context.Context, p Purpose, sent Sent, judge Judge
 		return ended, err
 	}
 	// A finding that may have another cause must come again.
-	again, err := r.findings.Confirm(ctx, found)
-	if again {
+	if r.findings.Confirm(ctx, found) {
 		return ended, ErrRepeat
 	}
-	return ended, err
+	return ended, nil
 }

@@ -28,6 +28,7 @@ type runner struct {
 	findings  *confirm.Findings
 	verifier  *Verifier
 
+	reloaded   bool        // of Options
 	usual      *duty.Usual // of Waits
 	sleepsFrom sleeps.Mark // of Traits
 }
@@ -78,8 +79,10 @@ type Options struct {
 	Contract *contract.Contract
 	// Crashing says that faults strike at the steps from now on.
 	Crashing bool
-	// Plain returns the usual request without a race or a fault. A finding after a rewind cannot be confirmed without it.
-	Plain func() Operation
+	// Reloaded says that the processes have seen other data.
+	Reloaded bool
+	// Plain returns the usual request to a server, from 1, without a race or a fault. It is the control of a replay.
+	Plain func(server int) Operation
 	// Killed is told of each server, from 1, that was killed for a restart.
 	Killed func(server int)
 	// Revive starts the processes again that have exited by themselves.
@@ -92,6 +95,9 @@ func (r *runner) Configure(o Options) {
 	}
 	if o.Crashing {
 		r.work.Crashing = true
+	}
+	if o.Reloaded {
+		r.reloaded = true
 	}
 	if o.Plain != nil {
 		r.verifier.plain = o.Plain

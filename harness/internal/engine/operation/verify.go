@@ -14,7 +14,7 @@ import (
 // answers "already paid" from its cache, and each later trial would pass without testing anything.
 type Verifier struct {
 	r      *runner
-	plain  func() Operation
+	plain  func(server int) Operation
 	revive func(context.Context) error // may be nil
 
 	startChecked bool
@@ -29,7 +29,7 @@ func (v *Verifier) Verify(ctx context.Context) error {
 	if !v.r.data.Way().Rewinds {
 		return nil
 	}
-	return v.verify(ctx, v.plain(), verifyTries)
+	return v.verify(ctx, v.plain(len(v.r.bed.Replicas)), verifyTries)
 }
 
 // Warm sends an operation that makes a process ready, and reports whether it has succeeded.

@@ -23,8 +23,8 @@ type State int
 
 // The states of a testbed.
 const (
-	Spoilt    State = iota // by a finding, an open key, a pending job or a hung process; it is closed
-	Changed                // only a reload makes its data usable
+	Spoilt    State = iota // by an error, a pending job or a hung process; it is closed
+	Changed                // by a finding, an open key or an edit; only a reload makes its data usable
 	Rewound                // its data went back, although operations have new keys; that counts as a reload
 	Struck                 // faults may have broken connections that the service has not noticed yet
 	Recovered              // from faults: each server that they have struck has done its work since
@@ -46,7 +46,7 @@ type Lease struct {
 	Struck bool // by the faults of one
 	// Unsettled says that no request has shown since then that its processes work.
 	Unsettled bool
-	// Reloaded says that its processes have seen other data; see Pool.ForTurn.
+	// Reloaded says that its processes have seen other data.
 	Reloaded bool
 
 	pool  *Pool
@@ -69,7 +69,6 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	}
 	if !n.Own {
 		o.Follow, o.Lazy = true, true
-		o.Replicas = max(o.Replicas, l.pool.replicasFor(n))
 	}
 	l.bed = &bed{options: o, folder: folder, state: Working}
 	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.route.recorded)
@@ -85,10 +84,16 @@ func (l *Lease) reuse(b *bed) {
 	l.Used, l.Struck, l.Reloaded = true, b.struck, b.reloaded
 	l.Unsettled = b.state == Struck
 	if l.Reloaded {
-		l.pool.turn.reloaded.Store(true)
 		l.began = b.processes()
 	}
 	l.markLogs()
+}
+
+// NoteFaults says that faults have struck the testbed, whatever its state will be.
+func (l *Lease) NoteFaults() {
+	if l != nil && l.bed != nil {
+		l.bed.struck = true
+	}
 }
 
 // End gives the testbed back, and saves its logs. Later calls do nothing.
@@ -98,10 +103,8 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	}
 	l.ended = true
 	b := l.bed
-	if l.Reloaded && slices.ContainsFunc(b.processes(), func(p *process.Process) bool { return slices.Contains(l.began, p) }) {
-		l.pool.turn.remembers.Store(true)
-	} else if l.Reloaded {
-		b.reloaded = false
+	if l.Reloaded {
+		b.reloaded = slices.ContainsFunc(b.processes(), func(p *process.Process) bool { return slices.Contains(l.began, p) })
 	}
 	if b != nil && l.Shared && ctx.Err() == nil && b.keep(state) {
 		err = l.SaveLogs()
@@ -125,7 +128,7 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 
 // keep notes how a probe has left the testbed, and reports whether another one can have it.
 func (b *bed) keep(state State) bool {
-	if state == Spoilt || !b.runs() || b.ReleasePaths() != nil {
+	if state == Spoilt || b.Testbed == nil || !b.runs() || b.ReleasePaths() != nil {
 		return false
 	}
 	if !b.reloader.Usable() {

@@ -1,5 +1,5 @@
 // Package pool lends testbeds to the probes of one test, so that the service starts only once. The
-// probes use a testbed in turn, each with keys of its own. One that a probe has left in doubt is closed.
+// probes use a testbed in turn, each with keys of its own. One that a probe has left in doubt gets its data again.
 package pool
 
 import (
@@ -35,12 +35,14 @@ type Pool struct {
 // stock holds the testbeds that no probe is using.
 type stock struct {
 	postgres *testbed.Postgres
+	tell     func(line string) // may be nil
 
-	mu      sync.Mutex // guards the following, and the routes
-	limits  Limits
-	idle    []*bed // the one that has rested longest first
-	lent    int
-	reloads reloads
+	mu       sync.Mutex // guards the following, and the routes
+	most     int        // see Limit
+	idle     []*bed     // the one that has rested longest first
+	lent     int
+	reloads  reloads
+	failures []string // of reloads, that were told
 }
 
 // route is what the probes of one route have in common.
@@ -48,36 +50,23 @@ type route struct {
 	recorded *userdata.State  // with which each testbed begins; nil for the data of its target file
 	isView   bool             // see For
 	checked  *target.Target   // of the first testbed that it has asked for
-	replicas int              // of that testbed
-	ordered  *testbed.Options // of the last one for the explorer that was as large; nil for none
+	ordered  *testbed.Options // of the last one for the explorer; nil for none
 	misled   bool             // by a reload, so it gets no further one
 }
 
-// Limits say how the testbeds are shared out.
-type Limits struct {
-	// Most testbeds are open at a time, unless all are lent.
-	Most int
-	// Reserved keeps the testbeds that can be explored from traffic.
-	Reserved bool
-	// InTurn says that the stages of a route hand one testbed on, in an order that does no harm. Traffic without faults
-	// then takes any testbed.
-	InTurn bool
-	// Spare is how many of Most are opened only where no reload can take their place.
-	Spare int
+// New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own. tell
+// shows why a service must start again, and may be nil.
+func New(postgres *testbed.Postgres, tell func(line string)) *Pool {
+	return &Pool{stock: &stock{postgres: postgres, tell: tell, most: 1}, route: &route{}, turn: &turn{}}
 }
 
-// New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
-func New(postgres *testbed.Postgres, l Limits) *Pool {
-	return &Pool{stock: &stock{postgres: postgres, limits: l}, route: &route{}, turn: &turn{}}
-}
-
-// For returns the view of one route, whose recorded state may be nil. All views share the testbeds and the limits.
+// For returns the view of one route, whose recorded state may be nil. All views share the testbeds and their limit.
 func (p *Pool) For(recorded *userdata.State) *Pool {
 	return &Pool{stock: p.stock, route: &route{recorded: recorded, isView: true}, turn: &turn{}}
 }
 
 // One returns the pool of a single command.
-func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
+func One(postgres *testbed.Postgres) *Pool { return New(postgres, nil) }
 
 // Another returns an empty pool for the same kind of testbeds.
 func (p *Pool) Another() *Pool { return One(p.postgres).For(p.route.recorded) }
@@ -85,11 +74,11 @@ func (p *Pool) Another() *Pool { return One(p.postgres).For(p.route.recorded) }
 // Postgres is the server that the testbeds share.
 func (p *Pool) Postgres() *testbed.Postgres { return p.postgres }
 
-// Limit sets the limits from now on.
-func (p *Pool) Limit(l Limits) {
+// Limit says how many testbeds are open at a time, unless all are lent. It only ever raises that number.
+func (p *Pool) Limit(most int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.limits = l
+	p.most = max(p.most, most)
 }
 
 // bed is a testbed with its past.
@@ -128,9 +117,9 @@ type Needs struct {
 	faultless bool   // it is traffic without faults
 }
 
-// fits reports whether a probe can use the testbed. The explorer gets none that has had traffic, because nothing confirms
-// its findings elsewhere. Its own gives companions paths that the faults of a scenario would strike.
-func (b *bed) fits(n Needs, l Limits) bool {
+// fits reports whether a probe can use the testbed. The explorer gets none with the rows of traffic.
+// Its own gives companions paths that the faults of a scenario would strike.
+func (b *bed) fits(n Needs) bool {
 	switch {
 	case n.New, n.Own, slices.Contains(b.plans, n.plan), len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
 		return false
@@ -139,15 +128,15 @@ func (b *bed) fits(n Needs, l Limits) bool {
 	case n.Ordered:
 		return b.options.Ordered && (len(b.plans) == 0 || n.AfterTraffic)
 	}
-	return !b.options.Ordered || l.InTurn && n.faultless || !l.Reserved && len(b.Companions) == 0
+	return !b.options.Ordered || n.faultless || len(b.Companions) == 0
 }
 
-// optionsFor are those of a new testbed. One that traffic hands on to the explorer must suit both.
+// optionsFor are those of a new testbed. One that traffic may hand on to the explorer must suit both.
 func (p *Pool) optionsFor(n Needs) testbed.Options {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	ordered := p.route.ordered
-	if p.limits.InTurn && p.limits.Reserved && n.faultless && ordered != nil && len(n.Target.Seed.Command) == 0 {
+	if n.faultless && ordered != nil && len(n.Target.Seed.Command) == 0 {
 		return *ordered
 	}
 	return n.Options
@@ -192,14 +181,14 @@ func (p *Pool) take(n Needs) (b *bed, as *target.Target) {
 	defer p.mu.Unlock()
 	p.lent++
 	if p.route.checked == nil && !n.Own {
-		p.route.checked, p.route.replicas = &n.Target, n.Replicas
+		p.route.checked = &n.Target
 	}
-	if n.Ordered && !n.Own && n.Replicas >= p.route.replicas {
+	if n.Ordered && !n.Own {
 		p.route.ordered = &n.Options
 	}
 	i := slices.IndexFunc(p.idle, func(b *bed) bool {
 		hasData := b.user.route == p.route && b.state != Changed
-		return hasData && (!b.reloaded || p.takesReloaded(n)) && b.fits(n, p.limits) && b.runs()
+		return hasData && (!b.reloaded || p.takesReloaded(n)) && b.fits(n) && b.runs()
 	})
 	if i < 0 {
 		i, as = p.findToReload(n)
@@ -225,7 +214,7 @@ func (p *Pool) put(b *bed) {
 
 // makeRoom closes the idle testbeds beyond the limit.
 func (p *Pool) makeRoom(ctx context.Context) error {
-	return p.closeIdle(ctx, func(_ *bed, open int) bool { return open > p.limits.Most })
+	return p.closeIdle(ctx, func(_ *bed, open int) bool { return open > p.most })
 }
 
 // Empty closes the testbeds that no probe has. A view closes only those that it has used.

@@ -80,6 +80,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 		}
 		s := newSession(ctx, l)
 		s.Operations.Expect(t.Known.Waits)
+		s.Operations.Configure(operation.Options{Reloaded: l.Reloaded})
 		if !s.Operations.Traits().Exclusive { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
 		}
@@ -156,7 +157,10 @@ func (s *Session) settle(ctx context.Context) error {
 				group.SetLimit(1)
 			}
 			for range n {
-				group.Go(func() error { return sendFresh(ctx, s.Client, url, tries) })
+				group.Go(func() error {
+					_, err := sendFresh(ctx, s.Client, url, tries)
+					return err
+				})
 				done++
 			}
 			if err := group.Wait(); err != nil {
@@ -168,8 +172,8 @@ func (s *Session) settle(ctx context.Context) error {
 	return cmp.Or(err, ctx.Err())
 }
 
-// sendFresh sends requests under new keys until one succeeds.
-func sendFresh(ctx context.Context, c *service.Client, url string, attempts int) error {
+// sendFresh sends requests under new keys until one succeeds. retry sends that one again.
+func sendFresh(ctx context.Context, c *service.Client, url string, attempts int) (retry func(), _ error) {
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
 	user := c.Bed.Accounts.Users[0]
 	for n := 1; ; n++ {
@@ -180,12 +184,12 @@ func sendFresh(ctx context.Context, c *service.Client, url string, attempts int)
 		}
 		switch {
 		case err == nil && contract.Success(a.Status):
-			return nil
+			return func() { _, _ = c.Ask(ctx, url, endpoint, target.Usual, user, key) }, nil // only its work counts
 		case err == nil:
 			err = errors.New(a.Refusal(c.Target))
 		}
 		if n == attempts || errors.Is(err, context.DeadlineExceeded) || service.Pause(ctx, service.SampleEvery) != nil {
-			return fmt.Errorf("%s: a request under a new key failed: %w", c.Target.File(), err)
+			return nil, fmt.Errorf("%s: a request under a new key failed: %w", c.Target.File(), err)
 		}
 	}
 }

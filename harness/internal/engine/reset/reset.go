@@ -7,7 +7,6 @@ package reset
 import (
 	"context"
 
-	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
@@ -26,9 +25,6 @@ type Operations interface {
 	FinishWork(context.Context)
 	// DiscardChanges drops the captured changes so far.
 	DiscardChanges(context.Context)
-	// NeedsLauncher reports whether new processes must start by their whole command, as to confirm a finding.
-	NeedsLauncher() bool
-
 	// AwaitQueues waits for the jobs that the service has queued for itself.
 	AwaitQueues(context.Context)
 	// CaptureFromRest says that the service is at rest. Unless a capture runs, it begins one that leaves some stores out.
@@ -58,7 +54,6 @@ func (r rewind) Next(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	shortcut.In(ctx).Suspend(r.ops.NeedsLauncher())
 	way := r.way
 	way.Restarts = way.Restarts || *r.restartNext
 	*r.restartNext = false

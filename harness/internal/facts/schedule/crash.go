@@ -27,8 +27,7 @@ type CrashPoint struct {
 	name string // see NameOf
 }
 
-// NameOf returns a name that is the same in each start of the service. It is "" for a point that was loaded from a file,
-// and for a write inside the service.
+// NameOf returns a name that is the same in each start of the service. It is "" for a point that was loaded from a file.
 func NameOf(p CrashPoint) string { return p.name }
 
 // WithName gives a point that name.

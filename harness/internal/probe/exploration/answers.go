@@ -90,7 +90,7 @@ const mostInProgress = 8
 
 // expectsExpiry reports whether waiting may end a claim whose lifetime the target file does not state.
 func (x *Exploration) expectsExpiry() bool {
-	return x.judge.Patience > x.judge.Recovery && !x.waitedInVain.Load()
+	return x.judge.Patience > x.judge.Recovery && !x.known.Snapshot().WaitedInVain
 }
 
 // patience is how long the next key gets for its final answer after a fault.

@@ -22,11 +22,7 @@ type background struct {
 // findBackground is findJobs with the usual request.
 func (x *Exploration) findBackground(ctx context.Context) error {
 	var c explore.Case
-	usual := func() *effect.Model {
-		x.awaitCheck(ctx)
-		return x.checked().LateModel()
-	}
-	return x.findJobs(ctx, usual, explore.Probe{
+	return x.findJobs(ctx, x.checked().LateModel, explore.Probe{
 		Prepare: x.prepareCase(&c),
 		Send:    func(ctx context.Context) bool { return x.ask(ctx, x.clients[0], c).Status != 0 },
 	})

@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -41,10 +42,9 @@ type CrashOptions struct {
 	Progress func(done, of int)
 	Fill     time.Duration // see explore.CrashPlan
 
-	claim     func(point string) bool // see explore.CrashPlan
-	slowFirst bool                    // the same
-	short     bool                    // see Shortened
-	goesOn    bool                    // see PastFindings
+	short  bool // see Shortened
+	first  bool // set by FirstPart
+	goesOn bool // see PastFindings
 	// choose replaces the faults, which then strike only the request. It may be nil.
 	choose func(*crashRun, []explore.Fault) []explore.Fault
 }
@@ -52,13 +52,6 @@ type CrashOptions struct {
 // PastFindings returns options with which no violation ends the crash points.
 func PastFindings(o CrashOptions) CrashOptions {
 	o.First, o.goesOn = false, true
-	return o
-}
-
-// OnlyAt returns options that run only the points with some names. They suit a single testbed.
-func OnlyAt(o CrashOptions, names []string) CrashOptions {
-	o.claim = func(point string) bool { return slices.Contains(names, point) }
-	o.Progress = nil
 	return o
 }
 
@@ -99,7 +92,6 @@ type crashRun struct {
 	cuts      int64         // see refreshes
 	retried   bool          // in the last point, the struck server has answered a retry without an error
 	down      atomic.Bool   // a store has an outage
-	leftOpen  atomic.Bool   // a key got no final answer
 	recovered time.Duration // see noteRecovery
 	sessions  sync.Map      // the process that has the session, by key; see noteSession
 
@@ -155,7 +147,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	x.replaying = o.Replayed
 	if o.choose != nil {
 		faults = o.choose(x, faults)
-	} else if !x.killsOnlyInside(o) {
+	} else if !x.killsOnlyInside(o) && !o.first {
 		if err := x.verifier.VerifyRestart(ctx); err != nil {
 			return schedule.CrashResult{}, err
 		}
@@ -163,6 +155,10 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	x.ops.Configure(operation.Options{Crashing: true})
 	x.cuts = x.countCuts()
 	x.crashing = true
+	x.claimLasts = x.known.Snapshot().ClaimLasts
+	if !o.Cross {
+		x.freeLastServer()
+	}
 	if x.opts.series != nil && x.stage.Long() {
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
@@ -218,12 +214,12 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	x.stuck.Store(x.opts.keysStick)
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
-		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
-		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
+		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill,
+		ByClass: o.ByClass && x.stepsShowEffects(), Sample: x.opts.series != nil && o.Fill == 0,
 		Short:    o.short,
-		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
+		OneByOne: len(x.bed.Replicas) == 1 || shortcut.In(ctx) != nil || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-			if err := x.repeatForWait(); err != nil {
+			if err := x.repeatForWait(ctx); err != nil {
 				return schedule.Outcome{}, err
 			}
 			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
@@ -307,8 +303,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
-	reached := x.reachesAll() && drivers.Sources().Reaches(result.Steps, x.known.Snapshot().Effects())
-	if o.short && o.choose == nil && reached && (x.stuck.Load() || !x.leftOpen.Load()) {
+	known := x.known.Snapshot()
+	reached := x.reachesAll() && drivers.Sources().Reaches(result.Steps, known.Effects())
+	if o.short && !o.first && o.choose == nil && reached && (x.stuck.Load() || !known.LeftOpen) {
 		x.learn(calibration.Calibration{StruckAll: true})
 	}
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)

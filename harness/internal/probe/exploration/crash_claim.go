@@ -2,17 +2,15 @@ package exploration
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // This file waits for a key that a fault has left blocked. No short wait tells a claim that expires from one that
@@ -21,7 +19,7 @@ import (
 const (
 	// blockedAfter is by how much a key must outlast all earlier claims to be suspected. That decides no verdict.
 	blockedAfter = 3 * time.Second
-	// longWait is the patience from which a second wait costs more than new processes do.
+	// longWait is the patience from which a second wait costs more than a replay before it.
 	longWait = 20 * time.Second
 )
 
@@ -29,22 +27,8 @@ const (
 type claims struct {
 	longestClaim atomic.Int64 // the time.Duration of the longest wait that a final answer has ended
 	suspected    atomic.Bool  // a key has outlasted that, and its point is not judged yet
-	waitsAnew    bool         // the open point was given up, and runs again on new processes
+	waitsAnew    bool         // the open point was given up, and runs again without shortcuts
 	skipsAgeing  bool         // for that run
-	endsEarly    bool         // the open point was given up, with ErrNeedsLauncher
-}
-
-// ErrNeedsLauncher ends the crash points before a long wait whose finding would not count. A process runs without the
-// launcher of its command, so the stage would run again and wait twice.
-var ErrNeedsLauncher = errors.New("the wait for a blocked key needs the whole start command")
-
-// waitsWithoutLauncher reports whether a process would lack its launcher during the wait for a blocked key. repeats says
-// that the servers get new processes before that wait.
-func (x *crashRun) waitsWithoutLauncher(repeats bool) bool {
-	if x.bed.Target.StaleAfter() > 0 { // the claim is expected to expire
-		return false
-	}
-	return slices.ContainsFunc(x.bed.Companions, target.SkipsLauncher) || !repeats && testbed.SkipsLauncher(x.bed)
 }
 
 // awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
@@ -53,16 +37,16 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	usual := time.Duration(x.longestClaim.Load()) + blockedAfter
 	waiting, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	repeats := x.observer.Active() && x.findings.NeedsNewProcesses("recovers")
-	ends := x.observer.Active() && x.waitsWithoutLauncher(repeats)
+	expires := x.bed.Target.StaleAfter() > 0
+	repeats := x.observer.Active() && x.findings.NeedsReplay("recovers") && !expires
 	if patience >= longWait {
 		defer x.afterServiceTime(waiting, usual, func() {
 			x.suspected.Store(true)
 			x.tell("blocked", fmt.Sprintf("%s Waiting up to %v for its claim to expire.", x.describeBlocked(), patience))
-			if repeats || ends {
+			if repeats {
 				giveUp()
 			} else if s := x.opts.series; s != nil && s.Rests != nil {
-				s.Rests(waiting)
+				s.Rests()
 			}
 		})()
 	}
@@ -74,14 +58,14 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	case ctx.Err() != nil:
 		return plays
 	case waiting.Err() != nil:
-		x.waitsAnew, x.endsEarly = true, ends
+		x.waitsAnew = true
 		return plays
 	}
 	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
-		x.waitedInVain.Store(true)
+		x.learn(calibration.Calibration{WaitedInVain: true})
 	}
 	if p := plays[0]; x.isOpen(p) && !x.succeeded(p) && !x.endsAsCompleted(p) {
-		x.leftOpen.Store(true)
+		x.learn(calibration.Calibration{LeftOpen: true})
 	}
 	return plays
 }
@@ -104,15 +88,12 @@ func (x *crashRun) afterServiceTime(ctx context.Context, d time.Duration, f func
 }
 
 // repeatForWait returns an error if awaitClaim has given the open point up, and prepares its next run.
-func (x *crashRun) repeatForWait() error {
+func (x *crashRun) repeatForWait(ctx context.Context) error {
 	if !x.waitsAnew {
 		return nil
 	}
-	if x.endsEarly {
-		return ErrNeedsLauncher
-	}
 	x.waitsAnew, x.skipsAgeing = false, true
-	x.findings.UseNewProcesses()
+	x.findings.DropShortcuts(ctx)
 	return explore.ErrRepeat
 }
 

@@ -16,6 +16,24 @@ func Shortened(o CrashOptions) CrashOptions {
 	return o
 }
 
+// FirstPart returns the options of a short test for its points that need no start. The next run of the crash points
+// leaves those out.
+func FirstPart(o CrashOptions) CrashOptions {
+	o.first = true
+	return o
+}
+
+// partOf returns the plan for the points that some options mean.
+func (x *crashRun) partOf(o CrashOptions, plan explore.CrashPlan) explore.CrashPlan {
+	switch {
+	case o.first:
+		return explore.FirstPoints(plan)
+	case o.short && o.choose == nil:
+		return explore.WithoutPoints(plan, x.known.Snapshot().Struck)
+	}
+	return plan
+}
+
 // reachesAll reports whether each part of the work is a step that a crash point can strike.
 func (x *Exploration) reachesAll() bool {
 	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0
@@ -115,5 +133,5 @@ func (x *crashRun) handOver(ctx context.Context) error {
 // strikesOneServer reports whether the faults have left the other servers alone.
 func (x *crashRun) strikesOneServer(o CrashOptions) bool {
 	runsJobs := slices.ContainsFunc(x.stage.Jobs(), func(job *explore.Job) bool { return job.Kind == serverKind && job.Works })
-	return x.isShort() && (o.Replayed || x.killsOnlyInside(o) && !runsJobs)
+	return x.isShort() && (o.Replayed || (o.first || x.killsOnlyInside(o)) && !runsJobs)
 }

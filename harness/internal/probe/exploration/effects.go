@@ -82,7 +82,6 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 		x.controls.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
 		x.controls.Learn(ctx, x.prepareControl)
-		x.awaitCheck(ctx)
 		x.controls.Refer(x.checked())
 	}
 	if err := x.observer.CheckReached(); err != nil {

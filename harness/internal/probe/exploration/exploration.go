@@ -70,7 +70,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 		return schedule.Result{}, err
 	}
 	ofRequests, needless := o, ""
-	if all, _ := x.meetings(); len(all) > 0 {
+	if all, _ := x.meetings(); len(all) > 0 && !explore.IsLikeliest(o) {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
 	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.Traits().WorksLate) { // further schedules would only delay that finding
@@ -86,6 +86,9 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 		return result, err
 	}
 	x.addLinesOfRetry(ctx, &result)
+	if explore.IsLikeliest(o) {
+		return result, nil
+	}
 	return x.afterRequests(ctx, o, result)
 }
 
@@ -170,13 +173,10 @@ type Exploration struct {
 	replaying    bool        // they strike only duplicates, whose work is done
 	lateEvidence bool        // see noteLate
 	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
-	waitedInVain atomic.Bool // see awaitClaim
 
 	explored *calibration.Explored // nil for requests that run together
-	erred    bool                  // see noteSearch
 	settled  bool                  // see handOver
 	left     bool                  // see leave
-	further  *furtherSearch        // nil unless BeginFurther has begun it
 	gaps     []duty.Gap
 
 	beforeJobs beforeJobs
@@ -195,7 +195,6 @@ func newExploration(o ExploreOptions) *Exploration {
 
 // Close stops everything that was started, also when ctx has ended.
 func (x *Exploration) Close(ctx context.Context) error {
-	x.dropFurther()
 	err := x.leave(ctx)
 	if x.closeJournal != nil {
 		err = errors.Join(err, x.closeJournal(ctx))
@@ -282,7 +281,8 @@ func (x *Exploration) start(ctx context.Context) error {
 	x.limit.Gauge = x.ops.Gauge
 	x.ops.Configure(operation.Options{
 		Contract: &x.contract, Killed: x.forget, Revive: x.restartExited,
-		Plain: func() operation.Operation { return x.plain(x.retryClient(), nil) },
+		Reloaded: x.lease.Reloaded,
+		Plain:    func(server int) operation.Operation { return x.plain(x.clients[server-1], nil) },
 	})
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }

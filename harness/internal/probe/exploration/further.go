@@ -3,7 +3,6 @@ package exploration
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
@@ -46,23 +45,15 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 			return result, err
 		}
 	}
-	if x.further == nil {
-		opts := x.oneProcessOptions()
-		opts.proved = checksOfAnswers(result)
-		opts.keysStick = result.Schedule != nil && result.Schedule.Outcome.Breaks("recovers") && x.isShort() && !x.opts.findsAll
-		if x.lease.Shared { // that search can have the testbed
-			if err := x.leave(ctx); err != nil {
-				return result, err
-			}
-			if result.Exit() == verdict.ExitViolated && x.opts.pool.EndReloads() {
-				result.Open = append(result.Open, "the orders in one process need new processes")
-				return result, nil
-			}
+	opts := x.oneProcessOptions()
+	opts.proved = slices.Concat(opts.proved, checksOfAnswers(result))
+	opts.keysStick = opts.keysStick || result.Schedule != nil && result.Schedule.Outcome.Breaks("recovers") && x.isShort() && !x.opts.findsAll
+	if x.lease.Shared { // that search can have the testbed
+		if err := x.leave(ctx); err != nil {
+			return result, err
 		}
-		x.beginFurther(ctx, opts, o)
 	}
-	found, err := x.further.wait()
-	x.further = nil
+	found, err := exploreOneProcess(ctx, opts, o)
 	isWorse := found.Exit() == verdict.ExitViolated && (result.Exit() != verdict.ExitViolated || o.EndsAt(found))
 	takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
 	result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
@@ -93,20 +84,7 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 }
 
 func (x *system) goesFurther(o explore.Options) bool {
-	return len(x.opts.Together) == 0 && x.opts.Case == Cases[0].Name && o.Random == 0
-}
-
-// furtherSearch is a search in one process that is under way.
-type furtherSearch struct {
-	cancel context.CancelFunc
-	wait   func() (schedule.Result, error)
-}
-
-// BeginFurther begins the search of Further on its own testbed, so that it runs beside the other searches.
-func BeginFurther(ctx context.Context, x *Exploration, o explore.Options) {
-	if x.goesFurther(o) {
-		x.beginFurther(ctx, x.oneProcessOptions(), o)
-	}
+	return len(x.opts.Together) == 0 && x.opts.Case == Cases[0].Name && o.Random == 0 && !explore.IsLikeliest(o)
 }
 
 // oneProcessOptions are those of the search of Further. Hooks are loaded at the start, so it borrows no testbed for them.
@@ -119,23 +97,6 @@ func (x *Exploration) oneProcessOptions() ExploreOptions {
 		o.series, o.pool, o.Postgres = nil, o.pool.Another(), o.pool.Postgres()
 	}
 	return o
-}
-
-func (x *Exploration) beginFurther(ctx context.Context, opts ExploreOptions, o explore.Options) {
-	ctx, cancel := context.WithCancel(ctx)
-	x.further = &furtherSearch{cancel, sync.OnceValues(func() (schedule.Result, error) {
-		defer cancel()
-		return exploreOneProcess(ctx, opts, o)
-	})}
-	go func(s *furtherSearch) { _, _ = s.wait() }(x.further) // Further or Close takes the result
-}
-
-// dropFurther ends a search whose result is not needed.
-func (x *Exploration) dropFurther() {
-	if x.further != nil {
-		x.further.cancel()
-		_, _ = x.further.wait() // only its end matters
-	}
 }
 
 // countsInOneProcess reports whether a violation stands although the explorer cannot see which request waits for which.

@@ -18,7 +18,7 @@ func (x *system) addProcesses() map[int]*explore.Process {
 	for n := 1; n <= x.processes(); n++ {
 		owner := n - 1
 		switch {
-		case n == x.processes() && n > 1 && len(x.opts.Together) == 0: // it is for retries
+		case n == x.processes() && x.isOnlyForRetries(n):
 			owner = explore.Unowned
 		case x.opts.OneProcess:
 			owner = explore.Shared
@@ -30,6 +30,18 @@ func (x *system) addProcesses() map[int]*explore.Process {
 		all[-1-i] = x.stage.Process(c.Name(), kind, explore.Unowned)
 	}
 	return all
+}
+
+// isOnlyForRetries reports whether the last server, which has some number, gets no request of a schedule.
+func (x *system) isOnlyForRetries(n int) bool {
+	return n > 1 && len(x.opts.Together) == 0 && (x.opts.OneProcess || n > x.opts.Requests)
+}
+
+// freeLastServer lets retries pass while a single request is held, although that server otherwise runs its duplicate.
+func (x *system) freeLastServer() {
+	if n := x.processes(); n > 1 {
+		x.gated[n].SetOwner(explore.Unowned)
+	}
 }
 
 // orders reports whether what goes to a store or a service are steps. A shared testbed offers explore.MemorySteps to each search.

@@ -17,6 +17,7 @@ import (
 
 // crashAll runs the crash points of the request, and then those of each job that does its work.
 func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
+	plan = x.partOf(o, plan)
 	if o.goesOn {
 		plan = explore.PastFindings(plan)
 	}
@@ -36,7 +37,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	if len(x.bed.Companions) == 0 { // it runs the jobs too
 		plan = ofServer
 	}
-	if x.killsOnlyInside(o) {
+	if x.killsOnlyInside(o) && !o.first {
 		ofServer = explore.WithInnerKills(ofServer, x.killsOfRequest)
 	}
 	result, err := x.stage.Crash(ctx, s, ofServer)

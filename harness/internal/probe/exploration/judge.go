@@ -146,7 +146,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	if x.opts.memory { // that search is brief, and goes on past requests that wait. Its own doubts leave nothing behind
 		doubts = x.judge.Doubts().Add(x.doubtsOfWhole(j))
 	}
-	x.noteSearch(result, doubts, err)
+	x.noteResult(result.Violating+len(result.Afterwards), doubts, err)
 	if err == nil {
 		x.addSourceLines(ctx, scenario, result.Schedule)
 	}

@@ -75,7 +75,7 @@ func (c *requestGroup) renewLimits(ctx context.Context) error {
 // askPastLimit is askUntilFinal, which lets a new process answer if the retries have used up a rate limit. Otherwise no
 // answer would show whether the key is still blocked. The end of waiting cuts no restart short.
 func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
-	until, server := time.Now().Add(within), len(x.clients)
+	until, server := time.Now().Add(within), x.retryServer()
 	last := func() explore.Attempt { return plays[0].Sent[len(plays[0].Sent)-1] }
 	stops := x.ops.Traits().WatchesLimits && x.observer.Active()
 	for {

@@ -62,7 +62,7 @@ type ExploreOptions struct {
 	learn     func(calibration.Calibration) // the same; may be nil
 	explored  *calibration.Explored         // by an earlier exploration of the service; may be nil
 	onlyLines bool                          // see LinesOfControls
-	keysStick bool                          // see Series.KeysStick
+	keysStick bool                          // the route has failed, since a key got no final answer. No further key is given its whole time
 	proved    []string                      // see confirm.Findings.TakeAsProved
 	unused    bool                          // a borrowed testbed must be new
 	memory    bool                          // lines that use variables of all requests are steps; see hooks

@@ -41,6 +41,7 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 	if last := len(sent) - 1; last > 2 && !x.aged && x.claimLasts == 0 && x.succeeded(plays[0]) {
 		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= x.slowClaim() {
 			x.claimLasts = took
+			x.learn(calibration.Calibration{ClaimLasts: took})
 			if sent[last-1].Status/100 == 4 {
 				x.learn(calibration.Calibration{Takeover: time.Duration(sent[last].DoneNS - sent[0].SentNS)})
 			}

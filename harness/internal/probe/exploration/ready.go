@@ -60,7 +60,7 @@ func (x *Exploration) restartForRetry(ctx context.Context) {
 	if x.ops.Traits().Exclusive { // no other request has shown that its server exits after the fault
 		_ = x.restartExited(ctx)
 	} else if x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
-		_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
+		_ = x.restartIfExited(ctx, x.bed.Replicas[x.retryServer()-1])
 	}
 }
 

@@ -76,6 +76,7 @@ func StallInRounds(ctx context.Context, x *Exploration, ages bool) (_ schedule.R
 	if err != nil {
 		return schedule.Result{}, false, err
 	}
+	x.freeLastServer()
 	var claimed []int // the steps before which a retry is told to wait
 	for step, more := 1, true; more; step += 1 + step/closeSteps {
 		run, err := x.stall(ctx, s, step, 0)
@@ -190,9 +191,8 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 	return out, errors.Join(err, finishing)
 }
 
-// awaitRetries returns when ctx ends, or when the database shows that a retry waits for a lock, while the retries age the
-// claim of the held request or after their time. If the service is known to tell duplicates to wait, a late answer is
-// only slow. Any other service may let a retry wait for the held request.
+// awaitRetries returns when the retries have ended, or when one of them waits for the held request. The database shows
+// that for its locks. Otherwise a late answer counts as such a wait, unless the service is known to tell duplicates to wait.
 func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
 	lastAnswer := longEnough
 	if known := x.known.Snapshot(); known.KeepsWaiting || known.Takeover > 0 {
@@ -220,7 +220,7 @@ func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Durat
 	return play
 }
 
-// playRounds plays until work is doubled or lost. A round with a finding has some tries to show it again after a restart.
+// playRounds plays until work is doubled or lost. A round with a finding has some tries to show it again.
 func (x *Exploration) playRounds(ctx context.Context, story string, rounds, tries int, play round) (schedule.Result, error) {
 	scenario, err := x.Scenario()
 	if err != nil {
@@ -253,19 +253,15 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 // confirmRound takes the violations out of an outcome that do not come again within some tries.
 func (x *Exploration) confirmRound(ctx context.Context, found *schedule.Outcome, tries int, play func() (schedule.Outcome, error)) error {
 	doubtful := slices.DeleteFunc(slices.Clone(found.Violated), x.findings.Counts)
-	again, err := x.findings.Confirm(ctx, operation.Finding{Violated: doubtful, ByChance: true})
-	if again {
-		var shown operation.Finding
-		for try := 0; try < tries && err == nil && shown.Violated == nil; try++ {
-			var outcome schedule.Outcome
-			outcome, err = play()
-			if err == nil && slices.ContainsFunc(doubtful, func(v schedule.Violation) bool { return outcome.Breaks(v.Invariant) }) {
-				shown.Violated = outcome.Violated
+	_, err := x.ops.ConfirmBy(ctx, operation.Finding{Violated: doubtful}, func() (bool, error) {
+		for range tries {
+			outcome, err := play()
+			if err != nil || slices.ContainsFunc(doubtful, func(v schedule.Violation) bool { return outcome.Breaks(v.Invariant) }) {
+				return true, err
 			}
 		}
-		_, ending := x.findings.Confirm(ctx, shown)
-		err = cmp.Or(err, ending)
-	}
+		return false, nil
+	})
 	found.Violated = slices.DeleteFunc(found.Violated, func(v schedule.Violation) bool { return !x.findings.Counts(v) })
 	return err
 }

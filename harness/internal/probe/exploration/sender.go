@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -66,5 +67,13 @@ func (x *sender) request(c explore.Case, kind target.Kind) explore.Request {
 	}}
 }
 
-// retryClient is the client that repeats requests after a schedule. It has a server process of its own unless there is only one.
-func (x *sender) retryClient() *explore.Client { return x.clients[len(x.clients)-1] }
+// retryClient is the client that repeats requests after a schedule or a fault.
+func (x *sender) retryClient() *explore.Client { return x.clients[x.retryServer()-1] }
+
+// retryServer is its server, from 1. That is another one than the first, unless a replay needs the launcher of that one.
+func (x *sender) retryServer() int {
+	if x.findings.Replay() == confirm.AtFirstServer {
+		return 1
+	}
+	return len(x.clients)
+}

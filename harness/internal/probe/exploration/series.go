@@ -21,21 +21,16 @@ import (
 type Series struct {
 	Pool  *pool.Pool
 	Known calibration.Calibration
-	// AfterCheck waits for the end of a check that still runs, and returns the calibration then.
-	AfterCheck func(context.Context) calibration.Calibration
 	// Learn takes what the explorations find out for later stages.
 	Learn func(calibration.Calibration)
 	// RanOut is told, in a sentence, that the service takes no more operations.
 	RanOut func(why string)
 	// Tell shows a line while the exploration goes on, unless one about the same was shown. It may be nil.
 	Tell func(about, line string)
-	// Rests is told that the exploration only waits until a context ends. It may be nil.
-	Rests func(wait context.Context)
+	// Rests is told that the exploration begins a long wait. It may be nil.
+	Rests func()
 	// FindsAll lets a search keep its whole budget after a finding.
 	FindsAll bool
-	// KeysStick says that the route has failed already, since a duplicate gets no final answer even without a fault.
-	// No further key is then given its whole time.
-	KeysStick bool
 	// Short says that the explorations are part of a short test.
 	Short bool
 	// OwesRestart reports whether this route shows what a start does to finished work. One does that for the whole
@@ -54,7 +49,8 @@ func (s *Series) Join(o ExploreOptions) ExploreOptions {
 func (s *Series) Apart(o ExploreOptions) ExploreOptions {
 	o.pool, o.known, o.learn, o.ranOut = s.Pool, s.Known, s.Learn, s.RanOut
 	o.tell, o.findsAll = s.Tell, s.FindsAll
-	o.keysStick = s.KeysStick && !s.FindsAll
+	o.proved = s.Known.Proved
+	o.keysStick = slices.Contains(o.proved, "recovers") && !s.FindsAll
 	return o
 }
 
@@ -71,14 +67,6 @@ func (x *system) learn(news calibration.Calibration) {
 	}
 }
 
-// awaitCheck completes the calibration of an exploration that has begun beside the check.
-func (x *system) awaitCheck(ctx context.Context) {
-	if s := x.opts.series; s != nil && x.check() == nil {
-		x.known.Add(s.AfterCheck(ctx))
-		x.ops.Expect(x.known.Snapshot().Waits)
-	}
-}
-
 func (x *Exploration) keepCalibration() {
 	x.explored = &calibration.Explored{
 		Stage: x.stage, Jobs: x.jobs.Found(), InTurn: x.inTurn,
@@ -91,7 +79,7 @@ func (x *Exploration) keepCalibration() {
 	x.learn(news)
 }
 
-// check is nil before the check has ended, and on a testbed of its own, which makes a stage independent of the others.
+// check is nil on a testbed of its own, which makes a stage independent of the others.
 func (x *system) check() *calibration.Check {
 	if x.opts.series == nil {
 		return nil
@@ -130,42 +118,29 @@ func openInSeries(ctx context.Context, o ExploreOptions) (*Exploration, error) {
 	return x, err
 }
 
-// noteResult keeps other probes from a testbed with a finding, or with a doubt that may be an open key.
+// noteResult keeps other probes from a testbed after an error, and from its data after a finding, or after a doubt that
+// may be an open key.
 func (x *system) noteResult(violations int, doubts verdict.Doubts, err error) {
-	x.spoilt = x.spoilt || violations > 0 || err != nil || !pool.LeaveNothing(doubts.All())
-}
-
-// noteSearch is noteResult for a search. After an error answer, the processes may go on wherever new ones would confirm
-// the next finding: after a rewind, or after a reload.
-func (x *Exploration) noteSearch(r schedule.Result, doubts verdict.Doubts, err error) {
-	violations := r.Violating + len(r.Afterwards)
-	if hasOnlyErrorAnswers(r) && len(x.opts.Together) == 0 {
-		violations, x.erred = 0, true
-	}
-	x.noteResult(violations, doubts, err)
-}
-
-func hasOnlyErrorAnswers(r schedule.Result) bool {
-	all := slices.Clone(r.Afterwards)
-	for _, c := range r.Outcomes {
-		all = append(all, c.Outcome.Violated...)
-	}
-	return len(all) > 0 && !slices.ContainsFunc(all, func(v schedule.Violation) bool { return v.Invariant != "someone-succeeds" })
+	x.spoilt = x.spoilt || err != nil
+	x.changed = x.changed || violations > 0 || !pool.LeaveNothing(doubts.All())
 }
 
 // stateOfTestbed says how the exploration leaves its testbed.
 func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
+	if x.crashing {
+		x.lease.NoteFaults()
+	}
 	switch {
 	case x.lease == nil, !x.lease.Shared, x.spoilt, x.hasHung, ctx.Err() != nil:
 		return pool.Spoilt
+	case x.crashing && !x.replaying && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
+		return pool.Spoilt
+	case x.changed:
+		return pool.Changed
 	case len(x.opts.Together) > 0:
 		return x.stateAfterPairs(ctx)
-	case x.erred && !x.findings.ConfirmsOnNewProcesses():
-		return pool.Changed
 	case !x.crashing:
 		return pool.Working
-	case !x.replaying && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
-		return pool.Spoilt
 	case x.settled:
 		return pool.Recovered
 	}
@@ -175,19 +150,16 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 // slowStart is the time from which a start costs more than putting the data back.
 const slowStart = 2 * time.Second
 
-// stateAfterPairs puts the data back if it can. Under new keys, a later finding then costs its whole stage again. That
-// pays if starts are slow, or if a request has only one durable effect, so that no crash can leave it half done.
+// stateAfterPairs puts the data back if it can.
 func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {
-	rivals, check := x.opts.rivals, x.check()
+	rivals := x.opts.rivals
 	switch {
-	case rivals == nil, len(rivals.Rivals) > 0, check == nil, x.ops.Traits().HasBackgroundWork, !x.pins.HandBack(ctx):
+	case rivals == nil, len(rivals.Rivals) > 0, x.check() == nil, x.ops.Traits().HasBackgroundWork, !x.pins.HandBack(ctx):
 		return pool.Changed
 	case x.ops.Traits().Exclusive:
 		return pool.Working
-	case check.Pace.Effects <= 1, x.bed.StartTook() >= slowStart:
-		return pool.Rewound
 	}
-	return pool.Changed
+	return pool.Rewound
 }
 
 // hasNoJobLeft reports whether queues show all background work, and are empty.
@@ -205,5 +177,7 @@ func (x *system) resumes() bool {
 	return x.isShort() && known != nil && x.lease.Used && !known.Stage.Stepless()
 }
 
-// AfterFaults reports whether the faults of an earlier stage have struck the testbed of an exploration.
-func AfterFaults(x *Exploration) bool { return x.lease.Struck }
+// NoteOrdered takes the result of the whole search among duplicates.
+func NoteOrdered(x *Exploration, r schedule.Result) {
+	x.learn(calibration.Calibration{OrderedAll: r.Exit() == verdict.ExitHeld && x.reachesAll()})
+}

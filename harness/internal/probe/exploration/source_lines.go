@@ -64,8 +64,8 @@ func (x *Exploration) addLinesOfRetry(ctx context.Context, r *schedule.Result) {
 // afterLines ends the play that has looked for the lines of a finding.
 func (x *Exploration) afterLines(ctx context.Context, violated []schedule.Violation) func([]explore.Play) {
 	return func(plays []explore.Play) {
-		endsTest := result.DoublesOrLoses(violated...) && x.opts.series != nil && !x.opts.findsAll
-		if endsTest || len(x.opts.Together) > 0 { // requests that run together end their work before the next schedule
+		endsTest := result.DoublesOrLoses(violated...) && x.opts.series != nil && !x.opts.findsAll // a reload waits for its work
+		if endsTest || len(x.opts.Together) > 0 {                                                  // requests that run together end their work before the next schedule
 			return
 		}
 		_, err := x.awaitWork(ctx, plays) // late work must not count for the next trial
@@ -90,7 +90,7 @@ func LinesOfControls(ctx context.Context, o ExploreOptions, r *schedule.Result) 
 	if err != nil {
 		return
 	}
-	x.spoilt = true
+	x.changed = true
 	x.addLinesOfRetry(ctx, r)
 	_ = x.Close(ctx)
 }

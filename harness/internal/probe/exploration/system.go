@@ -29,6 +29,7 @@ type system struct {
 	ops      operation.Runner // nil until the testbed is open
 	lease    *pool.Lease      // of the testbed; nil until it is open
 	spoilt   bool             // no other probe may use it
+	changed  bool             // or its data
 	contract contract.Contract
 	stage    *explore.Stage
 	gated    map[int]*explore.Process // see addProcesses
@@ -58,6 +59,7 @@ func (x *system) useTestbed(bed *testbed.Testbed) {
 }
 
 // processes is the number of server processes: one for each request, so that it is known which request sent a statement, and one for retries.
+// In a test, the second one also takes the retries, since a start costs more than all its races.
 func (x *system) processes() int {
 	switch {
 	case x.lease != nil && x.lease.Shared:
@@ -68,7 +70,7 @@ func (x *system) processes() int {
 		return 1
 	case len(x.opts.Together) > 0: // nothing is tried again
 		return x.opts.Requests
-	case x.opts.OneProcess:
+	case x.opts.OneProcess, x.opts.series != nil && x.opts.Requests == 2:
 		return 2
 	}
 	return x.opts.Requests + 1

@@ -35,8 +35,5 @@ func (x *system) tellViolation(v schedule.Violation, next string) {
 	if x.opts.memory { // see countsInOneProcess
 		return
 	}
-	if x.lease.Reloaded { // its stage runs again first
-		return
-	}
 	x.tell(v.Invariant, "Found: "+strings.TrimSuffix(cmp.Or(v.Harm, v.Sentence), ".")+". "+next)
 }

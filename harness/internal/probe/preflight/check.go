@@ -31,6 +31,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -82,6 +83,8 @@ type Listener struct {
 	Failed func(Failure)
 	// Replay is compared with the first request. It is nil unless that was recorded.
 	Replay *Replay
+	// Start says which processes the check gets.
+	Start Start
 }
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
@@ -97,8 +100,9 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	needs := ownTestbed(t, dir)
 	if shared != nil {
-		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil}
+		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil, New: l.Start > AnyProcesses}
 	}
+	shortcut.In(ctx).Suspend(l.Start == WholeCommand)
 	lease, err := p.Borrow(ctx, needs)
 	if err != nil {
 		return errors.Join(err, starts.afterStart(ctx, err))
@@ -125,15 +129,19 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 			err = nil
 		}
 	}
-	if limit, met := waits.Limits.Met(); met && !limit.OfSetup { // it explains each refusal, and the caller has the cure
+	limit, met := waits.Limits.Met()
+	if lease.Reloaded && (err != nil || met || c.needsNewProcesses()) {
+		return errors.Join(err, ErrNeedsNewProcesses, lease.End(ctx, pool.Spoilt))
+	}
+	if met && !limit.OfSetup { // it explains each refusal, and the caller has the cure
 		return errors.Join(service.WithLastWords(ctx, c.Bed, throttle.Error{}), lease.End(ctx, pool.Spoilt))
 	}
 	c.noteReplicas(ctx)
-	if lease.Reloaded && (err != nil || c.needsNewProcesses()) {
-		return errors.Join(cmp.Or(err, errReloaded), lease.End(ctx, pool.Spoilt))
-	}
 	if c.mayNeedLauncher() {
-		return errors.Join(cmp.Or(err, errShortcut), lease.End(ctx, pool.Spoilt))
+		return errors.Join(err, ErrNeedsLauncher, lease.End(ctx, pool.Spoilt))
+	}
+	if l.Start == WholeCommand && err == nil && c.refused == nil {
+		shortcut.In(ctx).CloseBook()
 	}
 	state := pool.Spoilt
 	if err == nil && c.hasEnough {

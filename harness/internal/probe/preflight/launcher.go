@@ -7,7 +7,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-var errShortcut = errors.New("the check needs the whole start command")
+// ErrNeedsLauncher says that a start without the launcher may explain why a check has not passed.
+var ErrNeedsLauncher = errors.New("the check needs the whole start command")
 
 // mayNeedLauncher reports whether the plain request was refused by a process that runs without its launcher. Then the
 // check must repair nothing. It runs again with the whole command.

@@ -8,15 +8,23 @@ import (
 
 // This file has what differs for a check on processes that have seen other data.
 
-var errReloaded = errors.New("the check needs new processes")
+// Start says which processes a check gets.
+type Start int
+
+// Each is slower than the one before.
+const (
+	AnyProcesses Start = iota // also those that have seen other data
+	NewProcesses
+	WholeCommand // new ones with their launchers
+)
+
+// ErrNeedsNewProcesses says that their memory may explain why a check has not passed.
+var ErrNeedsNewProcesses = errors.New("the check needs new processes")
 
 // beginReloaded compares the replay again, also if an earlier check has found it faithful.
 func (c *targetCheck) beginReloaded() {
 	if c.replay != nil {
 		c.replay.Difference = nil
-	}
-	if c.idle != nil {
-		c.idle = func(string) {}
 	}
 }
 

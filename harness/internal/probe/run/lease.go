@@ -131,12 +131,17 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	}
 	state := pool.Quiet
 	switch {
-	case failed != nil, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
+	case failed != nil, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0:
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0 && r.ops.Traits().DefersWork: // a job may come again when its lease ends
 		state = pool.Spoilt
+	case slices.ContainsFunc(judged.Verdict.Findings, leaves):
+		state = pool.Changed
 	case len(r.Scenario.Faults) > 0:
 		state = pool.Struck
+	}
+	if len(r.Scenario.Faults) > 0 {
+		r.lease.NoteFaults()
 	}
 	return r.lease.End(ctx, state)
 }

@@ -15,7 +15,6 @@ import (
 
 // Route is one whose rows are to be watched.
 type Route struct {
-	Done func() // is called when a Watch has its final result; may be nil
 	// FireWithin is the length of the service's longest timer; 0 if that is not known, as with a library for cron jobs.
 	FireWithin time.Duration
 

@@ -64,16 +64,9 @@ func (w *Watch) Run(ctx context.Context) {
 		w.wave(ctx, routes)
 		for _, r := range routes {
 			if r.result.Facts != nil || r.result.Err != nil {
-				r.end()
+				close(r.done)
 			}
 		}
-	}
-}
-
-func (r *Route) end() {
-	close(r.done)
-	if r.Done != nil {
-		r.Done()
 	}
 }
 

@@ -40,7 +40,7 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 		return nil, err
 	}
 	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys}
-	r.ops.Configure(operation.Options{Plain: r.plain})
+	r.ops.Configure(operation.Options{Plain: func(int) operation.Operation { return r.plain() }})
 	if s.Used && !s.Reloaded {
 		r.earlier = s.Observer.Facts().Controls
 	}
@@ -57,7 +57,10 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	f.Tried, f.Effects = r.judge.tried, s.Observer.Facts()
 	err = s.Moved(service.WithLastWords(ctx, s.Testbed, err))
 	state := pool.Working
-	if err != nil || len(f.Effects.Missing) > 0 || slices.ContainsFunc(f.Tried, func(v tried) bool { return r.judge.breaks(v) != "" }) {
+	if slices.ContainsFunc(f.Tried, func(v tried) bool { return r.judge.breaks(v) != "" }) {
+		state = pool.Changed
+	}
+	if err != nil || len(f.Effects.Missing) > 0 {
 		state = pool.Spoilt
 	}
 	return f, errors.Join(err, s.End(ctx, state))

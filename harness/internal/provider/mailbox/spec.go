@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // Method is the method of the call that stands for a mail.
@@ -38,6 +40,13 @@ type Mail struct {
 type Clients struct {
 	LeftAtLogin atomic.Bool // one has hung up when it was offered a log-in
 	WentOn      atomic.Bool // one has logged in, or has begun a mail
+	Left        habit.News  // follows NoteLeft
+}
+
+// NoteLeft follows a client that has hung up at the offer of a log-in.
+func (c *Clients) NoteLeft() {
+	c.LeftAtLogin.Store(true)
+	c.Left.Announce()
 }
 
 // NeedsNoLogin reports whether the offer of a log-in keeps the service from sending. A client with empty credentials

@@ -94,13 +94,6 @@ func (c *Child) startProcess(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if c.spec.Role == seal.Server { // a companion needs no seat, since a server that has one may wait for it
-		leave, err := shortcut.In(ctx).AwaitSeat(ctx, c.spec.Kind)
-		if err != nil {
-			return err
-		}
-		defer leave()
-	}
 	way := c.site.plan(ctx, program)
 	if c.spec.Ready != ReadyAtOnce {
 		way.AwaitFirst(ctx, c.spec.Number)

@@ -5,7 +5,6 @@ package shortcut
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 )
@@ -16,25 +15,18 @@ type Book struct {
 	closed   atomic.Bool
 }
 
-// Close makes all later starts use their whole commands.
-func (b *Book) Close() { b.closed.Store(true) }
-
-// Use is what one run of a stage does with a book. A nil Use takes no shortcut.
+// Use is what one stage does with a book. A nil Use takes no shortcut.
 type Use struct {
-	book                    *Book
-	onlyLearns              bool
-	whole, suspended, taken atomic.Bool
-
-	mu        sync.Mutex
-	confirmed []string
+	book       *Book
+	onlyLearns bool
+	suspended  atomic.Bool
 }
 
 type useKey struct{}
 
-// Open returns a context whose starts may take shortcuts. The caller must ask Taken before it trusts a failure.
-func (b *Book) Open(ctx context.Context) (context.Context, *Use) {
-	u := &Use{book: b}
-	return context.WithValue(ctx, useKey{}, u), u
+// Open returns a context whose starts may take shortcuts.
+func (b *Book) Open(ctx context.Context) context.Context {
+	return context.WithValue(ctx, useKey{}, &Use{book: b})
 }
 
 // Learning returns a context whose starts run their whole commands, and show later starts the way.
@@ -48,49 +40,21 @@ func In(ctx context.Context) *Use {
 	return u
 }
 
-// Forbid makes the later starts of this use run their whole commands.
-func (u *Use) Forbid() {
-	if u != nil {
-		u.whole.Store(true)
-	}
-}
-
-// Suspend is Forbid for a time.
+// Suspend says whether the next starts of this use run their whole commands.
 func (u *Use) Suspend(is bool) {
 	if u != nil {
 		u.suspended.Store(is)
 	}
 }
 
-func (u *Use) allows() bool {
-	return u != nil && !u.whole.Load() && !u.suspended.Load() && !u.book.closed.Load()
-}
-
-// Take reports whether a process may be used that runs without its launcher, and notes that.
-func (u *Use) Take() bool {
-	if !u.allows() || u.onlyLearns {
-		return false
+// CloseBook makes all later starts of the test run their whole commands.
+func (u *Use) CloseBook() {
+	if u != nil {
+		u.book.closed.Store(true)
 	}
-	u.taken.Store(true)
-	return true
 }
 
-// Taken reports whether such a process was used.
-func (u *Use) Taken() bool { return u.taken.Load() }
+// Allows reports whether a process may be used that runs without its launcher.
+func (u *Use) Allows() bool { return u != nil && !u.suspended.Load() && !u.book.closed.Load() }
 
-// Confirm notes checks that have failed while each process had its launcher.
-func (u *Use) Confirm(checks ...string) {
-	if u == nil {
-		return
-	}
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.confirmed = append(u.confirmed, checks...)
-}
-
-// Confirmed lists those checks.
-func (u *Use) Confirmed() []string {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return slices.Clone(u.confirmed)
-}
+func (u *Use) takes() bool { return u.Allows() && !u.onlyLearns }

@@ -19,7 +19,6 @@ const mostPrograms = 4
 type command struct {
 	first   atomic.Pointer[Start] // of those that others may wait for
 	refused atomic.Bool           // it has no launcher, or needs it
-	seats   chan struct{}         // has an element for each start that AwaitSeat has let in
 
 	mu       sync.Mutex
 	programs []*program // the newest first
@@ -57,10 +56,10 @@ type Start struct {
 // Plan prepares the start of a process that is told to use a port. Processes of one name differ only in the addresses
 // and the paths that the test gives them. Without a name or a view, the result is nil.
 func (u *Use) Plan(name string, space *seal.Space, v *view.View, spec process.Spec, port int) *Start {
-	if !u.allows() || name == "" || v == nil {
+	if !u.Allows() || name == "" || v == nil {
 		return nil
 	}
-	kept, _ := u.book.commands.LoadOrStore(name, &command{seats: newSeats()})
+	kept, _ := u.book.commands.LoadOrStore(name, new(command))
 	of := kept.(*command)
 	if of.refused.Load() {
 		return nil
@@ -87,7 +86,7 @@ func (s *Start) shorten(cmd *exec.Cmd) (done bool) {
 		s.of.refused.Store(true)
 	}
 	for _, p := range programs {
-		if !s.of.refused.Load() && p.fits(s.given) && p.files.areIn(s.view) && s.use.Take() {
+		if !s.of.refused.Load() && p.fits(s.given) && p.files.areIn(s.view) && s.use.takes() {
 			p.replace(cmd, s.given)
 			p.follow(s.trace)
 			return true

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"sync/atomic"
 	"time"
 )
 
@@ -31,7 +30,7 @@ type client struct {
 	offerTLS bool
 	ahead    bytes.Buffer // what onHangUp has read
 
-	leftAtOffer *atomic.Bool // is set if the next read finds the connection closed; nil unless the offers are the last reply
+	leftAtOffer func() // is called if the next read finds the connection closed; nil unless the offers are the last reply
 }
 
 func clientOf(conn net.Conn) *client {
@@ -47,7 +46,7 @@ func (c *client) Read(p []byte) (int, error) {
 	}
 	n, err := c.Conn.Read(p)
 	if c.leftAtOffer != nil && errors.Is(err, io.EOF) {
-		c.leftAtOffer.Store(true)
+		c.leftAtOffer()
 	}
 	c.leftAtOffer = nil
 	return n, err

@@ -53,7 +53,7 @@ func listen(urlOf func(subject string) string, m mailbox.Mail, clients *mailbox.
 		}
 		conn := clientOf(c.Conn())
 		if !secure && !conn.offerTLS {
-			conn.leftAtOffer = &clients.LeftAtLogin
+			conn.leftAtOffer = clients.NoteLeft
 		}
 		return &session{ctx: ctx, conn: conn, urlOf: urlOf, clients: clients, offersLogin: secure || m.Login == nil || *m.Login}, nil
 	}))

@@ -44,6 +44,8 @@ func (s Source) Login() Login {
 // Logins compares the SQL database that Dev has guessed from the settings with the log-ins of the service. These know
 // better: the settings may have other names, or be in a file that the service does not load.
 type Logins struct {
+	Noted habit.News // follows each log-in
+
 	mu      sync.Mutex
 	follows bool // the test can begin again with another source
 	watches bool
@@ -119,6 +121,7 @@ func (l *Logins) WantsPassword(seen Login, isInSettings bool) bool {
 
 // Note takes a log-in of the service. Its password is "" if the settings have it, or if it was not asked for.
 func (l *Logins) Note(seen Login) {
+	defer l.Noted.Announce()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {

@@ -1,0 +1,133 @@
+package stages
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// This file takes the result of a stage, and says what follows from it. Its callers hold the lock of the round.
+
+func (r *round) conclude(ctx context.Context, t *turn) {
+	t.ended = true
+	r.showNext()
+	r.known.Add(t.Learned)
+	r.pace.noteStage(t.Learned.Serving.StartTook, t.Outside)
+	r.setback.add(t.Setback)
+	r.setback.lacks = r.lacksSomething()
+	if t.index == 0 && !t.Anew {
+		r.concludeCheck(ctx, t)
+	}
+	if t.index > 0 && !t.discarded && !r.setback.exists() {
+		r.reviewGuess(t)
+	}
+	if r.setback.exists() {
+		r.end()
+	}
+	if t.discarded || r.setback.exists() && !t.standsBeside(r.setback) {
+		r.turns[t.index] = nil
+		return
+	}
+	r.settle(t)
+	if t.NotRun == "" && !r.setback.replans() {
+		r.announce(t)
+	}
+}
+
+// settle makes the result of a turn that of its stage.
+func (r *round) settle(t *turn) {
+	t.final = true
+	r.known.Add(t.proved(r.o.Target.Accept))
+	r.admit(t)
+	if t.endsTest && !r.o.All {
+		if r.last > t.index && combined.MayShowExpiry(r.turns[0].Stage, t.Stage) { // the variations would name that cause
+			r.spared = probe.Variations
+		}
+		r.stopAfter(t.index, "work was doubled or lost; --all goes on")
+	}
+	r.announced = append(r.announced, t.Stage)
+}
+
+// announce saves and shows a result.
+func (r *round) announce(t *turn) {
+	sofar := r.result()
+	r.publish(sofar)
+	if !r.finished.add(t, r.known.Snapshot()) { // the user has seen it
+		return
+	}
+	if r.o.Ended != nil && r.err == nil {
+		sofar.Stages = r.announced
+		r.err = r.o.Ended(reports.NewCombined(sofar))
+	} else if r.route != nil || r.hasOpenStage(anyStage) { // otherwise the verdict follows at once
+		r.tellFinding(t)
+		r.tellQuestions(t)
+	}
+}
+
+func (r *round) concludeCheck(ctx context.Context, check *turn) {
+	r.err = check.err
+	if check.Fits {
+		r.failure.Store(nil)
+		r.addTimers()
+	}
+	if !r.setback.exists() {
+		r.showSetup(ctx)
+	}
+	switch {
+	case ctx.Err() != nil, check.OutOfTime:
+	case r.err == nil && r.wantsAnswer(check.Questions):
+		r.setback.questions = check.Questions
+		r.stopAfter(0, "the check has questions")
+	case !check.Fits:
+		r.stopAfter(0, "the check did not pass")
+	case r.setback.exists():
+		r.keepCheck(check)
+	case r.route != nil && r.route.of.Needless:
+		r.stopAfter(0, "the route needs no test")
+	case len(check.Repeats) > 0:
+		r.finished = finished{}
+		r.leaveOutDuplicates()
+	default:
+		r.finished.restore(r)
+	}
+}
+
+// leaveOutDuplicates keeps the stages that a route needs which does its work again.
+func (r *round) leaveOutDuplicates() {
+	for n := 1; n < len(r.stages); n++ {
+		if s := &r.stages[n]; !slices.Contains([]string{probe.Compete, probe.Flow, probe.Timers}, s.Name) {
+			s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
+		}
+	}
+}
+
+// admit lets the stages join that follow one which has ended.
+func (r *round) admit(ended *turn) {
+	for i := range r.stages {
+		stage := &r.stages[i]
+		if stage.Follows != ended.StageName || ended.Skipped || stage.Joins == nil || stage.Skipped || !stage.Joins(r.known.Snapshot()) {
+			continue
+		}
+		if stage.LeftOut == combined.OnlyThorough {
+			r.standIn = append(r.standIn, stage.Name)
+		}
+		stage.LeftOut = ""
+	}
+}
+
+// stopAfter makes the stages after the n-th needless. Those that run count as not begun.
+func (r *round) stopAfter(n int, why string) {
+	if n >= r.last {
+		return
+	}
+	r.last, r.stops = n, why
+	for _, t := range r.turns[n+1:] {
+		if t.runs() && t.StageName != r.spared {
+			t.cancel(linger.ErrDiscarded)
+		}
+	}
+}

@@ -63,6 +63,14 @@ const (
 // Stage is one part of a test. Its own files are in the folder of its name. Without a result it is inconclusive.
 type Stage = internal.Stage
 
+// Tier says when a stage runs. All routes have one tier before any has the next. 0 is that of a test of an earlier release.
+type Tier = internal.Tier
+
+// Whole names the stage that does the work of a stage in a test that is not short.
+func Whole(stage string) string {
+	return internal.Whole(stage)
+}
+
 // Skipped is the NotRun of a stage that the user has left out.
 const Skipped = internal.Skipped
 

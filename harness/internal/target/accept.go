@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 )
 
 // Accepted is a known finding. idemstorm test still shows it, but does not fail for it.
@@ -21,7 +23,12 @@ type Accepted struct {
 
 // AcceptsIn reports whether a stage may have an accepted finding. It must then go on after its first violation.
 func AcceptsIn(accepted []Accepted, stage string) bool {
-	return slices.ContainsFunc(accepted, func(a Accepted) bool { return len(a.Stages) == 0 || slices.Contains(a.Stages, stage) })
+	return slices.ContainsFunc(accepted, func(a Accepted) bool { return CoversStage(a, stage) })
+}
+
+// CoversStage reports whether an entry applies in a stage. The name of a whole stage stands for both of its parts.
+func CoversStage(a Accepted, stage string) bool {
+	return len(a.Stages) == 0 || slices.Contains(a.Stages, stage) || slices.Contains(a.Stages, result.WholeStage(stage))
 }
 
 func (t Target) validateAccepted() error {

@@ -198,6 +198,9 @@ func (r Result) Claim() string {
 	if r.Rounds != "" {
 		return fmt.Sprintf("%d rounds, each with the same data at its beginning", r.Schedules)
 	}
+	if r.Likeliest {
+		return fmt.Sprintf("only the likeliest races: %d of them run", r.Schedules)
+	}
 	if r.Random != nil {
 		text := fmt.Sprintf("%d random schedules (seed %d)", r.Schedules, r.Random.Seed)
 		for depth, chance := range r.Random.Chances {

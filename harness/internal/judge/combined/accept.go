@@ -46,7 +46,7 @@ func HasHarms(a target.Accepted) bool { return len(a.Harms) > 0 }
 // covers reports whether an entry accepts one harm of a finding at its route.
 func covers(a target.Accepted, f Finding, harm string) bool {
 	switch {
-	case len(a.Stages) > 0 && !slices.Contains(a.Stages, f.Stage):
+	case !target.CoversStage(a, f.Stage):
 		return false
 	case !HasHarms(a):
 		return slices.Contains(a.Checks, f.Invariant)
@@ -97,7 +97,7 @@ func (r Result) newHarms(findings []Finding) (entries []target.Accepted) {
 			if f.Route != route.Name {
 				continue
 			}
-			entry := target.Accepted{FoundBy: f.Stage, Thorough: r.Depth != Short}
+			entry := target.Accepted{FoundBy: Whole(f.Stage), Thorough: r.Depth != Short}
 			_, entry.Harms = acceptance(slices.Concat(accepted, AcceptedAt(entries, route)), f)
 			switch {
 			case len(entry.Harms) == 0:
@@ -166,12 +166,13 @@ func (r Result) hasLookedFor(a target.Accepted, routes []Route) bool {
 	return played == len(routes) || len(a.Pair) > 0 && played > 0 // only one route of a pair races it
 }
 
-// hasRun reports whether a stage has run, and whether it has left nothing open. "" stands for all stages.
+// hasRun reports whether each part of a stage has run, and whether it has left nothing open. "" stands for all stages.
 func (r Result) hasRun(name string) (ran, whole bool) {
-	if name != "" {
-		r.Stages = slices.DeleteFunc(slices.Clone(r.Stages), func(s Stage) bool { return s.Name != name })
-	}
 	ran = slices.ContainsFunc(r.Stages, func(s Stage) bool { return s.NotRun == "" })
+	if name != "" {
+		r.Stages = slices.DeleteFunc(slices.Clone(r.Stages), func(s Stage) bool { return Whole(s.Name) != Whole(name) })
+		ran = len(r.Stages) > 0 && !slices.ContainsFunc(r.Stages, func(s Stage) bool { return s.NotRun != "" })
+	}
 	cut := slices.ContainsFunc(r.Stages, func(s Stage) bool { return s.OutOfTime })
 	return ran, len(r.Stages) > 0 && !cut && r.Thorough()
 }

@@ -19,16 +19,16 @@ type StageChange struct {
 // Comparison is what changed from one test to another, stage by stage.
 type Comparison []StageChange
 
-// Compare compares the stages that neither test has left out.
+// Compare compares the stages that neither test has left out. The two parts of a stage count as one.
 func Compare(a, b Result) (c Comparison) {
-	before := a.Judge().Stages
-	for i, now := range b.Judge().Stages {
-		at := slices.IndexFunc(a.Stages, func(s Stage) bool { return s.Name == now.Name && s.Route == b.Stages[i].Route })
-		if at < 0 || a.Stages[at].LeftOut || b.Stages[i].LeftOut {
+	before := a.wholeStages()
+	for _, now := range b.wholeStages() {
+		at := slices.IndexFunc(before, now.is)
+		if at < 0 || !now.comparesWith(before[at]) {
 			continue
 		}
 		then := before[at]
-		change := StageChange{Name: strings.TrimSpace(b.Stages[i].Route + " " + now.Name), A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
+		change := StageChange{Name: strings.TrimSpace(now.route + " " + now.Name), A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
 		for _, f := range now.Findings {
 			known := slices.ContainsFunc(slices.Concat(then.Findings, change.New), func(old Finding) bool { return old.Invariant == f.Invariant })
 			if result.Fails(f) && !known {

@@ -30,10 +30,8 @@ func (r Result) duties() []duty.Duty {
 	duties := duty.Of(*execution)
 	for i := range duties {
 		d := &duties[i]
-		var usual Stage
-		if at := slices.IndexFunc(r.Stages, func(s Stage) bool { return s.Name == d.Stage }); at >= 0 {
-			usual = r.Stages[at]
-		}
+		usual := r.usualStage(*d)
+		d.Stage = cmp.Or(usual.Name, d.Stage)
 		switch {
 		case slices.ContainsFunc(r.Stages, func(s Stage) bool { return d.IsAmong(s.Did) && !s.cutShort() }):
 			d.Status, d.Why = duty.Done, ""
@@ -46,6 +44,18 @@ func (r Result) duties() []duty.Duty {
 		}
 	}
 	return duties
+}
+
+// usualStage is the one that a duty needs; the zero value if the test lacks it. Of a stage in two parts it is the
+// second, unless neither part can reach that work.
+func (r Result) usualStage(d duty.Duty) (usual Stage) {
+	needsBothParts := d.Kind != duty.DelayedJob && d.Kind != duty.Worker
+	for _, s := range r.Stages {
+		if s.Name == d.Stage || needsBothParts && Whole(s.Name) == d.Stage {
+			usual = s
+		}
+	}
+	return usual
 }
 
 // askAboutDuties keeps a route with an open duty from passing. Any other question comes first, since it may be the reason.

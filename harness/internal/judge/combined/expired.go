@@ -23,7 +23,14 @@ func MayShowExpiry(check, search Stage) bool {
 // putExpiryFirst moves that finding before those of such a search.
 func (v *Verdict) putExpiryFirst(stages []Stage) {
 	varied := slices.IndexFunc(stages, func(s Stage) bool { return s.Varied != nil })
-	if varied < 1 || !MayShowExpiry(stages[0], stages[varied-1]) {
+	if varied < 1 {
+		return
+	}
+	searches := stages[varied-1 : varied]
+	if stages[varied].Tier > 0 { // other stages lie between them
+		searches = slices.DeleteFunc(slices.Clone(stages[:varied]), func(s Stage) bool { return Whole(s.Name) != Whole(AllOrders) })
+	}
+	if !slices.ContainsFunc(searches, func(s Stage) bool { return MayShowExpiry(stages[0], s) }) {
 		return
 	}
 	at := slices.IndexFunc(v.Findings, func(f Finding) bool { return f.Stage == stages[varied].Name && f.Invariant == "at-most-once" })

@@ -269,7 +269,7 @@ func askAboutDraftedRows(f Finding) verdict.Question {
 func (s Stage) OrLeftOut() Stage {
 	v := s.judge(s.outcome(), nil)
 	if len(v.Findings) == 0 && len(v.Questions) == 1 && v.Questions[0].Kind == verdict.NoSteps {
-		return Stage{Name: s.Name, NotRun: v.Questions[0].Text, LeftOut: true}
+		return Stage{Name: s.Name, Route: s.Route, Tier: s.Tier, NotRun: v.Questions[0].Text, LeftOut: true}
 	}
 	return s
 }

@@ -1,5 +1,7 @@
 package combined
 
+import "github.com/idemstorm/idemstorm/harness/internal/facts/result"
+
 // Tier says when a stage runs. All routes have one tier before any has the next. 0 is that of a test of an earlier release.
 type Tier int
 
@@ -26,17 +28,9 @@ func (t Tier) String() string {
 
 // A short test leaves a part of two stages to its last tier, under these names.
 const (
-	AllOrders = "all-orders"
-	Kills     = "kills"
+	AllOrders = result.AllOrders
+	Kills     = result.Kills
 )
 
 // Whole names the stage that does the work of a stage in a test that is not short. Target files and flags may use it for both.
-func Whole(stage string) string {
-	switch stage {
-	case AllOrders:
-		return "explore"
-	case Kills:
-		return string(Crashes)
-	}
-	return stage
-}
+func Whole(stage string) string { return result.WholeStage(stage) }

@@ -1,0 +1,18 @@
+package result
+
+// A short test leaves a part of two stages to its last tier, under these names.
+const (
+	AllOrders = "all-orders"
+	Kills     = "kills"
+)
+
+// WholeStage names the stage that does the work of a stage in a test that is not short.
+func WholeStage(stage string) string {
+	switch stage {
+	case AllOrders:
+		return "explore"
+	case Kills:
+		return "crash-points"
+	}
+	return stage
+}

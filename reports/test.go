@@ -109,6 +109,9 @@ func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 	return terminal.WriteLastStage(w, t, c.Result())
 }
 
+// TierLine says in one line how the routes have done in a tier. It is "" if the tier had nothing to run.
+func (c Combined) TierLine(t combined.Tier) string { return model.TierLine(c.Result(), t) }
+
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
 func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
 	return terminal.WriteRejudged(w, t, c.Result(), dir, notes)

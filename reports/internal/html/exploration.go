@@ -31,7 +31,9 @@ func WriteExplorationHTML(w io.Writer, result schedule.Result) error {
 	if !r.Complete && r.Violating > 0 {
 		p.Open = append(p.Open, "the search stopped at the first violation; with --all it continues and counts every outcome")
 	}
-	if r.Preemptions != schedule.Unbounded && r.Next == nil {
+	if r.Likeliest {
+		p.Open = append(p.Open, "the other orders belong to the stage all-orders")
+	} else if r.Preemptions != schedule.Unbounded && r.Next == nil {
 		p.Open = append(p.Open, fmt.Sprintf("schedules with more than %d preemptions were not tested; --preemptions -1 tests all", r.Preemptions))
 	}
 	p.PageHead = NewPageHead(strings.ToUpper(p.Lead.Word)+": "+r.Name+" – Idemstorm", Stylesheet)

@@ -17,7 +17,7 @@ import (
 func WriteTest(w io.Writer, v model.Test) error {
 	suite := junitSuite{Name: v.Name, Properties: []junitProperty{{"exit", fmt.Sprint(v.Exit)}}}
 	class := verdict.Run{Scenario: "test"}
-	for _, row := range v.Rows {
+	for _, row := range v.WholeRows() {
 		message := row.NotRun
 		for _, q := range row.Questions {
 			message = wording.Sentence("; ", message, q.String())
@@ -34,7 +34,7 @@ func WriteTest(w io.Writer, v model.Test) error {
 		suite.add(class, "unnamed connections", result{verdict.NotJudged, v.Unnamed[0], unnamed}, 0)
 	}
 	if v.Exit == verdict.ExitInconclusive {
-		suite.add(class, "all stages", result{verdict.Inconclusive, v.Title, terminal.ReviewText(v) + v.MoreTime}, 0)
+		suite.add(class, "all stages", result{verdict.Inconclusive, wording.Sentence("; ", v.Title, v.Stopped()), terminal.ReviewText(v) + v.MoreTime}, 0)
 	}
 	return writeSuite(v, w, suite)
 }
@@ -58,7 +58,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 				took += row.Took
 			}
 		}
-		suite.add(verdict.Run{Scenario: "test"}, l.Title, result{l.Status, l.Says, terminal.Details(l)}, took)
+		suite.add(verdict.Run{Scenario: "test"}, l.Title, result{l.Status, l.Story(), terminal.Details(l)}, took)
 	}
 	return writeSuite(v.Test, w, suite)
 }

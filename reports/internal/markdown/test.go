@@ -14,7 +14,11 @@ import (
 // WriteTest writes the test of one route.
 func WriteTest(w io.Writer, v model.Test) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "## %s %s: %s\n\n| stage | result | |\n|---|---|---|\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
+	fmt.Fprintf(&b, "## %s %s: %s\n\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
+	if line := v.StoppedLine(); line != "" {
+		fmt.Fprintf(&b, "%s\n\n", escapeMarkdown(line))
+	}
+	b.WriteString("| stage | result | |\n|---|---|---|\n")
 	for _, row := range v.Rows {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Name, row.Word, escapeMarkdown(row.Tried))
 	}
@@ -39,7 +43,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 	fmt.Fprintf(&b, "## %s %s: %s\n\n| route | result |\n|---|---|\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
 	p := &terminal.Printer{Width: terminal.FileWidth}
 	for _, l := range v.Lines {
-		fmt.Fprintf(&b, "| %s %s | %s |\n", wording.Glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Says))
+		fmt.Fprintf(&b, "| %s %s | %s |\n", wording.Glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Story()))
 		p.Failures(l)
 	}
 	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(slices.Concat(v.SinceAccepted, v.Unnamed, v.Coverage), "\n")); details != "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/invariant"
@@ -41,6 +42,7 @@ type Finding struct {
 	ofKey           bool   // Sentence only adds the key to Title and Rows
 	mistake         string // tells apart the faults that fail the same checks
 	harms           string // see Alert
+	tier            combined.Tier
 	Reproduce       string
 	Accepted        string // the reason
 	Schedule        *ScheduleView

@@ -22,7 +22,8 @@ type Routes struct {
 type Route struct {
 	combined.Route
 	Status verdict.Status
-	Says   string // in one clause
+	Says   string // in one clause; "" if Stop says all
+	Stop   string // why its test has ended early, and which tiers it has passed
 	Own    *Test  // nil if it was not tested
 	Cells  []routeCell
 
@@ -35,13 +36,16 @@ type standing int
 
 const (
 	failed standing = iota
+	unconfirmed
 	asking
 	unfinished
 	passed
 	untested
 )
 
-var standingWords = []string{failed: "failed", asking: "with a question", unfinished: "unfinished", passed: "passed", untested: "not tested"}
+var standingWords = []string{
+	failed: "failed", unconfirmed: "with an unconfirmed violation", asking: "with a question", unfinished: "unfinished", passed: "passed", untested: "not tested",
+}
 
 // routeCell is the result of the stages of one kind.
 type routeCell struct {
@@ -64,7 +68,7 @@ const kindRetries, kindCrashes = 1, 2
 
 func kindOfStage(name string) int {
 	for i, kind := range KindsOfStages {
-		if slices.Contains(kind.stages, strings.TrimRight(name, "-0123456789")) {
+		if slices.Contains(kind.stages, strings.TrimRight(combined.Whole(name), "-0123456789")) {
 			return i
 		}
 	}
@@ -128,6 +132,7 @@ func NewRoutes(result combined.Result, dir string) Routes {
 		line := Route{Route: v.Routes[i], Status: judged.Routes[i].Status}
 		if route.NotTested == "" {
 			line.Own = new(NewTest(result.Of(route), dir, route.Folder))
+			line.Own.repeatsUnasked = !route.In(result.MayRepeat)
 		}
 		v.Lines = append(v.Lines, line)
 	}
@@ -135,6 +140,7 @@ func NewRoutes(result combined.Result, dir string) Routes {
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		l.standing, l.Says = l.says(judged.Routes[i].Repeats)
+		l.noteStop()
 		l.Cells = l.NewCells()
 	}
 	v.Duties = dutyLinesOfRoutes(v, judged)
@@ -169,6 +175,8 @@ func (l Route) says(repeats []string) (standing, string) {
 		return untested, "no verdict; the target file names it under untested"
 	case l.JustPassed():
 		return passed, "passed"
+	case l.Own.Unconfirmed() != "":
+		return unconfirmed, l.Own.Unconfirmed()
 	}
 	says := cmp.Or(l.Own.open, wording.Uncapitalize(l.Own.Title))
 	if len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld {
@@ -186,6 +194,24 @@ func (l Route) says(repeats []string) (standing, string) {
 	}
 	return unfinished, "unfinished; see below"
 }
+
+// noteStop lets a route without a verdict say how far it has come.
+func (l *Route) noteStop() {
+	if l.standing != unconfirmed && l.standing != asking && l.standing != unfinished {
+		return
+	}
+	l.Stop = l.Own.Stopped()
+	switch {
+	case l.Stop == "":
+	case l.standing == unfinished:
+		l.Says = ""
+	case l.standing == asking && l.Own.open == "":
+		l.Says = "has a question"
+	}
+}
+
+// Story is all that the row of the route says.
+func (l Route) Story() string { return wording.Sentence("; ", l.Says, l.Stop) }
 
 func (l Route) NewCells() []routeCell {
 	cells := slices.Repeat([]routeCell{{verdict.NotJudged, "–"}}, len(KindsOfStages))
@@ -212,6 +238,7 @@ func (l Route) NewCells() []routeCell {
 		}
 	}
 	l.markAccepted(cells)
+	l.markUnfinished(cells)
 	return cells
 }
 

@@ -30,6 +30,7 @@ func CrashLead(r schedule.CrashResult) Lead {
 		Exit: exit, Word: wording.ExitWords[exit], Glyph: wording.ExitGlyphs[exit], Meaning: crashMeanings[exit],
 		Sentence: wording.Capitalize(r.Summary()), Reproduce: r.Command,
 	}
+	l.noteUnconfirmed(r.Questions)
 	w := contract.WordsOf(IsDelivered(r.Steps))
 	for i, v := range r.Afterwards {
 		if i == 0 {
@@ -83,6 +84,10 @@ func ExplorationLead(r schedule.Result) Lead {
 		Exit: exit, Word: wording.ExitWords[exit], Glyph: wording.ExitGlyphs[exit], Meaning: OrderMeanings[exit],
 		Sentence: wording.Capitalize(r.Summary()), Reproduce: r.Reproduce,
 	}
+	if r.Likeliest && exit == verdict.ExitHeld {
+		l.Meaning = "none of the likeliest races breaks an invariant"
+	}
+	l.noteUnconfirmed(r.Questions)
 	violated := r.Afterwards
 	if r.Schedule != nil {
 		violated = append(r.Schedule.Outcome.Violated, violated...)

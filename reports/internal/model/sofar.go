@@ -27,6 +27,9 @@ func RouteSoFar(r combined.Result) Route {
 			done++
 		}
 	}
+	if open > 0 { // nothing has stopped it yet
+		l.Stop = ""
+	}
 	switch {
 	case l.standing == failed:
 	case open > 0 && len(l.Own.Stages) == 1:

@@ -44,6 +44,9 @@ type Test struct {
 
 	searchLimits int // see KeepOwnLimits
 
+	unconfirmed    []combined.Question // those that are about a violation
+	repeatsUnasked bool                // the test of all routes asks whether this one may do its work again
+
 	dir      string // of the saved test, for the commands that name it
 	Rejudged bool   // the verdict follows from saved facts
 	ByRoute  bool   // the terminal names the route, and neither stages nor checks
@@ -69,10 +72,12 @@ func (r StageRow) Page() string {
 
 // judgeTest begins the view of a test that is saved in dir: all but its stages and questions.
 func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
-	judged, sent := EscapeResult(r.Judge()), r.Request
+	plain := r.Judge()
+	judged, sent := EscapeResult(plain), r.Request
 	r.Request, _, _ = strings.Cut(sent, "\n")
 	return Test{
 		SinceAccepted: sinceAccepted(r.Accept, judged),
+		unconfirmed:   EscapeResult(unconfirmedIn(plain)),
 
 		Sent:   EscapeResult(sent),
 		Result: EscapeResult(r), Exit: judged.Exit, Word: wording.ExitWords[judged.Exit], Glyph: wording.ExitGlyphs[judged.Exit], dir: dir,
@@ -227,6 +232,8 @@ func (v Test) title() string {
 		return "No violation found, except for " + wording.CountOf(len(v.Findings), "accepted finding", "accepted findings")
 	case v.Exit == verdict.ExitHeld:
 		return "No violation found"
+	case v.Unconfirmed() != "":
+		return seenNotConfirmed
 	case v.open != "":
 		return "No violation found, but " + v.open
 	case len(v.Questions) == 0, v.outOfTime():
@@ -261,7 +268,7 @@ func (v Test) whatIsOpen() string {
 	return wording.CountOf(open, "question is open", "questions are open")
 }
 
-// addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
+// addFinding joins findings of scenarios that say the same, and of the two parts of a stage. A race and a crash point stay apart.
 func (v *Test) addFinding(f Finding) {
 	for i, known := range v.Findings {
 		if f.OfScenario && f.sameAs(known) || f.staysOpenLike(known) {
@@ -269,7 +276,7 @@ func (v *Test) addFinding(f Finding) {
 			return
 		}
 	}
-	v.Findings = append(v.Findings, f)
+	v.Findings = addOfPart(v.Findings, f)
 }
 
 func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Words, folder string) StageRow {
@@ -283,7 +290,9 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 		if r.Rounds != "" {
 			row.Tried = wording.CountOf(r.Schedules, "round", "rounds")
 		}
-		if r.Next != nil && r.Searched() {
+		if r.Likeliest {
+			row.Tried = wording.CountOf(r.Schedules+r.OneProcess, "likely race", "likely races")
+		} else if r.Next != nil && r.Searched() {
 			row.Tried += ", all with up to " + wording.CountOf(r.Preemptions, "preemption", "preemptions")
 		}
 	case s.Crashes != nil:
@@ -311,6 +320,7 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 	for i := range row.Findings {
 		f := &row.Findings[i]
 		f.Stages, f.Accepted, f.Page = []string{s.Name}, acceptedReasons(judged.Findings, f.Checks), row.Page()
+		f.tier = s.Tier
 		if f.Cause == "" {
 			f.Cause, f.Usual = NoCause, false
 		}
@@ -349,18 +359,24 @@ const longestSearch = time.Hour
 // complete says that each stage has run to its end.
 func (v Test) moreTime(complete bool) string {
 	var more []string
+	points, pointsAt := 0, 0 // of both parts of their stage, and their place in more
 	enough := 3 * max(v.Budget, v.Took)
 	for _, row := range v.Rows {
 		switch {
 		case v.Depth == combined.Short && row.Status == verdict.Held && hasDeeperOrders(row.Stage): // DepthLine says that
-		case row.Orders != nil && row.Orders.Next != nil:
+		case row.Orders != nil && row.Orders.Next != nil && !row.Orders.Likeliest:
 			next := row.Orders.Next
 			if needs := 3 * (row.Orders.Took + next.Took); needs <= longestSearch { // a search gets a third of the time
 				more = append(more, fmt.Sprintf("at least %d schedules with %d preemptions", next.Schedules, next.Preemptions))
 				enough = max(enough, needs)
 			}
 		case row.Crashes != nil && row.Points > len(row.Crashes.Points) && (row.OutOfTime || row.Status == verdict.Held):
-			more = append(more, wording.CountOf(row.Points-len(row.Crashes.Points), "crash point", "crash points"))
+			if points == 0 {
+				pointsAt = len(more)
+				more = append(more, "")
+			}
+			points += row.Points - len(row.Crashes.Points)
+			more[pointsAt] = wording.CountOf(points, "crash point", "crash points")
 		case !row.OutOfTime || row.Status == verdict.Held:
 		case row.NotRun != "":
 			more = append(more, row.Name)

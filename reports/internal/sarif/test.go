@@ -27,7 +27,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 			finished = false
 		}
 		if level := map[verdict.Status]string{verdict.Held: "note", verdict.NotJudged: "note", verdict.Inconclusive: "warning"}[l.Status]; level != "" {
-			notes = append(notes, sarifNotification{level, SarifMessage(l.Title + ": " + l.Says)})
+			notes = append(notes, sarifNotification{level, SarifMessage(l.Title + ": " + l.Story())})
 		}
 	}
 	return writeReport(w, "test", v.Alerts(), notes, finished)

@@ -103,6 +103,9 @@ func tried(l model.Route) string {
 	if v := l.Own; v.Exit == verdict.ExitHeld && len(v.Duties) > 0 && len(v.Findings)+len(v.Stages[0].Repeats) == 0 {
 		return "did its work at most once in all that was tried"
 	}
+	if open := wording.Sentence("; ", l.Own.Unconfirmed(), l.Own.Stopped()); open != "" {
+		return open
+	}
 	kinds := map[verdict.Status][]string{}
 	for i, cell := range l.NewCells() {
 		if cell.Word != model.WordAccepted { // those findings follow
@@ -141,7 +144,7 @@ func inTable(l model.Route) string {
 // routeSoFar writes the row of the route with the newest stage, in one line of any length.
 func (p *Printer) routeSoFar(r combined.Result) {
 	l := model.RouteSoFar(r)
-	p.Line(fmt.Sprintf("%s %-*s  %s", wording.Glyphs[l.Status], p.titleWidth(r.Routes), l.Title, inTable(l)))
+	p.Line(fmt.Sprintf("%s %-*s  %s", wording.Glyphs[l.Status], p.titleWidth(r.Routes), l.Title, wording.Sentence("; ", inTable(l), l.Stop)))
 }
 
 func printLines(v model.Routes, p *Printer) {
@@ -157,11 +160,22 @@ func printLines(v model.Routes, p *Printer) {
 			p.Line(p.styleText(statusStyles[status], strings.TrimSpace(head)))
 			head = indent
 		}
-		for _, line := range wording.WrapLines(inTable(l), p.Width-len(indent), 4) {
+		for _, line := range rowLines(l, p.Width-len(indent)) {
 			p.Line(p.styleText(statusStyles[status], head) + line)
 			head = indent
 		}
 	}
+}
+
+// rowLines cuts a long text about a route, but never the tiers that it has passed.
+func rowLines(l model.Route, width int) (lines []string) {
+	if says := inTable(l); says != "" || l.Stop == "" {
+		lines = wording.WrapLines(says, width, 4)
+	}
+	if l.Stop != "" {
+		lines = append(lines, wording.Wrap(l.Stop, width)...)
+	}
+	return lines
 }
 
 // Failures writes the worst finding of a route's own test, and each that it shares with another route. Any other harm

@@ -201,6 +201,7 @@ func testSummary(v model.Test, t Terminal, headline, last string) string {
 		addRoute(v, &s)
 	} else {
 		addFindings(v, &s)
+		addStop(v, &s)
 	}
 	unasked := s.addReview(v)
 	for _, group := range v.NotRun {
@@ -234,6 +235,13 @@ func addFindings(v model.Test, s *Screenful) {
 		} else if !s.FitFinding(f) {
 			s.force(func(p *Printer) { p.paragraph(red, "✗ ", wording.Cut(f.Title+": "+f.Failed(), 4*p.Width)) })
 		}
+	}
+}
+
+// addStop adds how far a test has come that has ended early.
+func addStop(v model.Test, s *Screenful) {
+	if line := v.StoppedLine(); line != "" {
+		s.force(func(p *Printer) { p.paragraph(yellow, "", line) })
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -40,10 +39,12 @@ func untilSignal() context.Context {
 	context.AfterFunc(ctx, func() {
 		defer stop()
 		time.Sleep(endWithin)
-		exit := func() { os.Exit(verdict.ExitInconclusive) }
+		dir := interimDir.Load()
+		code := interimExit(dir)
+		exit := func() { os.Exit(code) }
 		time.AfterFunc(100*time.Millisecond, exit) // the line may wait for a full pipe
 		fmt.Fprintln(os.Stderr, "idemstorm: interrupted: the command did not finish in time, so its results may be incomplete")
-		if dir := interimDir.Load(); dir != nil {
+		if dir != nil {
 			showInterim(os.Stderr, *dir)
 		}
 		exit()

@@ -247,6 +247,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 			warn(failed.Error())
 		}
 	}
+	err = unlessStopped(cmd.Context(), result, err)
 	if errors.Is(err, context.Canceled) && f.target.Listen { // Ctrl-C is one way to end the clicking
 		return stoppedOr(cmd.Context(), err)
 	}

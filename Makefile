@@ -51,7 +51,7 @@ QUICK := ./harness/internal/quick
 
 # These tests type-check the whole module, as a linter does.
 GUARD_OF_NAMES := ./cmd/internal/apiguard
-GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyPackageRerunDecidesThatAStageRunsAgain
+GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyTheLoopRunsAStage
 
 # Removes packages from a list of import paths.
 without = grep -vxFf <($(GO) list -e $(1))

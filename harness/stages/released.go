@@ -29,3 +29,6 @@ type Test = internal.Test
 func New(o Options) (*Test, error) {
 	return internal.New(o)
 }
+
+// RouteTime bounds each route, and the recording, of a test without a time of its own.
+const RouteTime = internal.RouteTime

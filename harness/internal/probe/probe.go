@@ -169,5 +169,5 @@ func (t *Test) whyNotStarted() string {
 
 // expectsFindings says that a stage must not stop at its first violation: an accepted one would hide the others.
 func (t *Test) expectsFindings(stage string) bool {
-	return target.AcceptsIn(t.Target.Accept, stage) || target.AcceptsIn(t.Target.Accept, combined.Whole(stage))
+	return target.AcceptsIn(t.Target.Accept, stage)
 }

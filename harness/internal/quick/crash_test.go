@@ -5,12 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 )
 
 // pointsOf names each crash point by its fault and step, and marks those with a violation.
@@ -42,29 +40,6 @@ func TestOnlyACrashBetweenTwoCommitsLosesTheOrder(t *testing.T) {
 	first := must(x.Crash(t.Context(), harness.CrashOptions{Faults: cuts, First: true}))(t)
 	if last := first.Points[len(first.Points)-1]; first.Violating != 1 || len(last.Outcome.Violated) == 0 {
 		t.Errorf("the crash points went on after the first violation: %q", pointsOf(first))
-	}
-}
-
-func TestTestbedsShareTheCrashPointsAndLeaveNoneOut(t *testing.T) {
-	t.Parallel()
-	for mistake, exit := range map[string]int{"look-then-insert": verdict.ExitHeld, "two-commits": verdict.ExitViolated} {
-		t.Run(mistake, func(t *testing.T) {
-			t.Parallel()
-			o := harness.ExploreOptions{Target: describe(t, mistake, orders), Quiet: time.Minute, FactsDir: t.TempDir()}
-			got := must(exploration.CrashInParts(t.Context(), o, harness.CrashOptions{Faults: cuts, First: true}, 3))(t)
-			if again := harness.Rejudge(o.FactsDir).Crashes(*got); got.Exit() != exit || again.Exit() != exit {
-				t.Fatalf("%s %q; from the saved facts: %s %q", got.Sentence(), got.Open, again.Sentence(), again.Open)
-			}
-			for _, p := range got.Points {
-				if shown := got.Steps[p.Step-1].SQL; p.SQL != shown {
-					t.Errorf("%s struck %s, and is shown at %s", p.Fault, p.SQL, shown)
-				}
-			}
-			different := len(slices.Compact(pointsOf(*got)))
-			if different != len(got.Points) || exit == verdict.ExitHeld && different != len(cuts)*len(got.Steps) {
-				t.Errorf("at %d steps, the crash points are %q", len(got.Steps), pointsOf(*got))
-			}
-		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/reports"
 )
 
 // This file is the loop of a test. All routes have one tier before any has the next, so that the likeliest harm of
@@ -15,7 +16,7 @@ import (
 func (t *Test) inTiers(ctx context.Context, play func(combined.Tier) combined.Result) (sofar combined.Result) {
 	for _, tier := range combined.Tiers {
 		sofar = play(tier)
-		if line := tierLine(sofar, tier); line != "" && ctx.Err() == nil {
+		if line := reports.NewCombined(sofar).TierLine(tier); line != "" && ctx.Err() == nil {
 			t.tell(line)
 		}
 	}
@@ -107,5 +108,3 @@ func each[T any](items []T, ready func(T) bool, width func() int, spare int, do 
 		}()
 	}
 }
-
-func tierLine(combined.Result, combined.Tier) string { return "" }

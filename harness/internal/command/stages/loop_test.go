@@ -2,86 +2,216 @@ package stages
 
 import (
 	"context"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// playRoutes gives each letter a route with the same stages, and lists these as they end.
-func playRoutes(ctx context.Context, seats int, routes, stages string, end func(route rune, a *turn)) string {
-	q := &queue{pool: pool.One(nil), seats: seats}
-	var mu sync.Mutex
-	var runs []string
-	var lanes sync.WaitGroup
-	for _, route := range routes {
-		h := &theatre{room: room{width: 1}, end: func(a *turn, _ int) {
-			mu.Lock()
-			defer mu.Unlock()
-			runs = append(runs, string(route)+":"+a.Name)
-			end(route, a)
-		}}
-		ticket := q.join()
-		lanes.Go(func() {
-			defer ticket.leave()
-			ticket.awaitFirst(ctx)
-			newLane(*planned(stages), h, ticket, q.pool, new(calibration.Collector)).run(ctx)
-		})
-	}
-	lanes.Wait()
-	return strings.Join(runs, " ")
-}
-
-func TestEveryRouteHasItsRaceBeforeAnyHasPairsOrCrashes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		got := playRoutes(t.Context(), 1, "abc", "check explore compete crash-points", func(route rune, a *turn) {
-			if route == 'b' && a.Name == "explore" {
-				a.Reused = a.MayShare
-				failing(a, "recovers")
+func TestEachKeepsTheOrderAndTheWidth(t *testing.T) {
+	for name, c := range map[string]struct {
+		width, spare int
+		rests        string // the item that only waits
+		follows      string // the item that needs the end of a
+		want         string // each item with the second in which it begins
+	}{
+		"one testbed":         {width: 1, want: "a0 b3 c4"},
+		"two":                 {width: 2, want: "a0 b0 c1"},
+		"one follows":         {width: 2, follows: "b", want: "a0 c0 b3"},
+		"a wait":              {width: 1, spare: 1, rests: "a", want: "a0 b0 c1"},
+		"a wait with no room": {width: 1, rests: "a", want: "a0 b3 c4"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			start, began := time.Now(), make(chan string, 3)
+			var firstEnded atomic.Bool
+			ready := func(item string) bool { return item != c.follows || firstEnded.Load() }
+			each([]string{"a", "b", "c"}, ready, func() int { return c.width }, c.spare, func(item string, rests func()) {
+				time.Sleep(time.Duration(item[0])) // items of one second are noted in their order
+				began <- fmt.Sprint(item, int(time.Since(start).Seconds()))
+				if item == c.rests {
+					rests()
+				}
+				time.Sleep(time.Second)
+				if item == "a" {
+					time.Sleep(2 * time.Second)
+					firstEnded.Store(true)
+				}
+			})
+			if got := <-began + " " + <-began + " " + <-began; got != c.want {
+				t.Errorf("%s: %s, want %s", name, got, c.want)
 			}
 		})
-		const want = "a:check a:explore b:check b:explore b:explore c:check c:explore a:compete c:compete a:crash-points c:crash-points"
-		if got != want {
-			t.Error(got)
-		}
-	})
+	}
 }
 
-func TestTheQueueFillsItsSeatsAndNoMore(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		began := time.Now()
-		playRoutes(t.Context(), 3, "abcdefghi", "check explore crash-points", func(rune, *turn) {})
-		if took := time.Since(began); took != 3*(5+7+12)*time.Second {
-			t.Error(took)
+func TestATestbedIsAddedOnlyIfItSavesMoreThanItsStart(t *testing.T) {
+	open := combined.Stage{Name: "race", NotRun: interrupted}
+	work := combined.Result{Stages: append(slices.Repeat([]combined.Stage{open}, 6), combined.Stage{Took: 2 * time.Second})}
+	for name, c := range map[string]struct {
+		start   time.Duration
+		asked   int
+		outside bool
+		want    int
+	}{
+		"no start is known": {want: 1},
+		"a slow start":      {start: 8 * time.Second, want: 1},
+		"a quick start":     {start: time.Second, want: 2},
+		"--parallel 1":      {start: time.Second, asked: 1, want: 1},
+		"--parallel 3":      {start: 8 * time.Second, asked: 3, want: 3},
+		"a shared store":    {start: time.Second, asked: 3, outside: true, want: 1},
+	} {
+		p := &pace{pool: pool.One(nil), asked: c.asked}
+		p.noteStage(c.start, c.outside)
+		p.noteResult(work)
+		if got := p.width(); got != c.want {
+			t.Errorf("%s: %d testbeds, want %d", name, got, c.want)
 		}
-	})
+	}
 }
 
-func TestAnInterruptionEndsTheRoutesThatWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
-		defer cancel()
-		if got := playRoutes(ctx, 1, "abc", "check crash-points", func(rune, *turn) {}); got != "a:check" {
-			t.Error(got)
+func TestTestbedsThatWouldShareSomethingTakeTurns(t *testing.T) {
+	for lines, want := range map[string]bool{
+		"":                            false,
+		"evidence: {file: pay.log}\n": true,
+		"schema: {command: [migrate], each_time: true}\n": true,
+	} {
+		if got := isExclusive(testOf(t, "version: 4\n"+lines+server, Options{}).o.Target); got != want {
+			t.Errorf("%q: %t", lines, got)
 		}
-	})
+	}
 }
 
-func TestTheLastRoutesTakeTheFreeSeats(t *testing.T) {
-	q := &queue{pool: pool.One(nil), seats: 4}
-	last := &Test{ticket: q.join(), route: &routeTurn{alone: true}}
-	others := []*ticket{q.join(), q.join(), q.join()}
-	for i, want := range []int{1, usualWidth, usualWidth} {
-		others[i].leave()
-		if got := last.roomFor(calibration.Calibration{}); got != (room{width: want}) {
-			t.Errorf("with %d routes: %+v", len(q.tickets), got)
+// scriptRoutes replaces all probes by stages of some names. Each passes unless do changes its outcome.
+func scriptRoutes(t *testing.T, do func(ctx context.Context, route string, turn probe.Turn, out *probe.Outcome), names ...string) {
+	all := probe.All
+	t.Cleanup(func() { probe.All = all })
+	probe.All = []probe.Probe{{Plan: func(test *probe.Test) (stages []probe.Stage, _ error) {
+		run := func(ctx context.Context, turn probe.Turn) (out probe.Outcome, _ error) {
+			out.Fits = turn.StageName == "check"
+			out.Outcome = &result.Outcome{Probe: "script", Coverage: result.Coverage{Tested: true}}
+			do(ctx, strings.TrimPrefix(test.Route.Title, "POST "), turn, &out)
+			return out, nil
 		}
+		for _, name := range names {
+			stages = append(stages, probe.Stage{Name: name, Run: run})
+		}
+		stages[0].Demand = probe.Checks
+		return stages, nil
+	}}}
+}
+
+// runRoutes tests two routes of a service that nothing starts.
+func runRoutes(ctx context.Context, t *testing.T, o Options) combined.Result {
+	t.Helper()
+	const text = "version: 4\nurl: http://127.0.0.1:1\nevidence: {command: [\"true\"]}\nendpoints: {a: {path: /a}, b: {path: /b}}\n"
+	o.Out = t.TempDir()
+	o.File = filepath.Join(o.Out, "idemstorm.yaml")
+	err := os.WriteFile(o.File, []byte(text), 0o600)
+	if err == nil {
+		o.Target, err = target.Load(o.File)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	test, err := New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := test.Run(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return got.Result()
+}
+
+func TestAllRoutesHaveOneTierBeforeAnyHasTheNext(t *testing.T) {
+	doubled, wrong := result.Violation{Invariant: "at-most-once"}, result.Violation{Invariant: "someone-succeeds", Minor: true}
+	const first = "/a:check /a:explore /b:check /b:explore "
+	for name, c := range map[string]struct {
+		found *result.Violation // by the search of /a
+		want  string
+	}{
+		"no finding":     {nil, first + "/a:crash-points /b:crash-points /a:compete /b:compete /a:kills /b:kills"},
+		"a wrong answer": {&wrong, first + "/a:crash-points /b:crash-points /a:compete /b:compete /a:kills /b:kills"},
+		"doubled work":   {&doubled, first + "/b:crash-points /b:compete /b:kills"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var ran, told []string
+			scriptRoutes(t, func(_ context.Context, route string, turn probe.Turn, out *probe.Outcome) {
+				ran = append(ran, route+":"+turn.StageName)
+				if c.found != nil && route == "/a" && turn.StageName == probe.Explore {
+					out.Outcome.Find(*c.found)
+				}
+			}, "check", combined.Kills, probe.Compete, probe.CrashPoints, probe.Explore)
+			runRoutes(t.Context(), t, Options{Tell: func(line string) { told = append(told, strings.ToLower(line)) }})
+			if got := strings.Join(ran, " "); got != c.want {
+				t.Errorf("ran %s\nwant %s", got, c.want)
+			}
+			for _, tier := range combined.Tiers {
+				if !slices.ContainsFunc(told, func(line string) bool { return strings.HasPrefix(line, tier.String()) }) {
+					t.Errorf("no line for %s in %q", tier, told)
+				}
+			}
+		})
+	}
+}
+
+func TestAStopKeepsTheTiersThatHaveEnded(t *testing.T) {
+	for _, byTime := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			scriptRoutes(t, func(ctx context.Context, route string, turn probe.Turn, _ *probe.Outcome) {
+				if route != "/b" || turn.StageName != probe.CrashPoints {
+					return
+				}
+				if !byTime {
+					interrupt()
+				}
+				<-ctx.Done()
+			}, "check", probe.Explore, probe.CrashPoints, combined.Kills)
+			began := time.Now()
+			v := runRoutes(ctx, t, Options{Time: time.Minute}).Judge()
+			var passed []bool
+			for _, s := range v.Stages {
+				passed = append(passed, s.Status == verdict.Held)
+			}
+			want := []bool{true, true, true, false, true, true, false, false}
+			if !slices.Equal(passed, want) || v.Exit != verdict.ExitInconclusive || time.Since(began) > time.Minute {
+				t.Errorf("by time = %t: passed %v with exit code %d after %v", byTime, passed, v.Exit, time.Since(began))
+			}
+		})
+	}
+}
+
+func TestAQuestionRepeatsNoStage(t *testing.T) {
+	var ran []string
+	scriptRoutes(t, func(_ context.Context, route string, turn probe.Turn, out *probe.Outcome) {
+		if route == "/a" {
+			ran = append(ran, turn.StageName)
+		}
+		if route == "/a" && len(ran) == 3 {
+			out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: "nobody knows"})
+		}
+	}, "check", probe.Explore, probe.CrashPoints, combined.Kills)
+	got := runRoutes(t.Context(), t, Options{}).Judge()
+	if strings.Join(ran, " ") != "check explore crash-points kills" || got.Exit != verdict.ExitInconclusive {
+		t.Errorf("ran %v, exit code %d", ran, got.Exit)
 	}
 }
 
@@ -105,38 +235,7 @@ func TestIdleTestbedsCloseAsSoonAsATestIsInterrupted(t *testing.T) {
 	})
 }
 
-func TestAStageThatWaitsForABlockedKeyLetsAnotherRouteRun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		q := &queue{pool: pool.One(nil), seats: 1, spare: 1}
-		first, second, third := q.join(), q.join(), q.join()
-		waiting := &turn{}
-		a := planned("crash-points")
-		a.turns = []*turn{waiting}
-		first.take(a.claim(0, false))
-		if second.take(beforeCheck) {
-			t.Fatal("a stage at work has lost its seat")
-		}
-		wait, end := context.WithCancel(t.Context())
-		waiting.rest(wait)
-		first.take(a.claim(0, false))
-		if !second.take(beforeCheck) || q.testbeds().Most != 2 {
-			t.Error("the second route has no seat, or no testbed")
-		}
-		second.take(a.claim(0, false))
-		if third.take(beforeCheck) {
-			t.Error("more stages run than there are spare seats")
-		}
-		end()
-		synctest.Wait()
-		second.leave()
-		first.take(a.claim(0, false))
-		if third.take(beforeCheck) {
-			t.Error("the spare seat outlasts the wait")
-		}
-	})
-}
-
-func TestRecordedReadsQueueBehindWrites(t *testing.T) {
+func TestRecordedReadsComeAfterWrites(t *testing.T) {
 	var turns []*routeTurn
 	for _, method := range []string{"GET", "POST", "DELETE"} {
 		kept := &record.Kept{}
@@ -148,24 +247,36 @@ func TestRecordedReadsQueueBehindWrites(t *testing.T) {
 	}
 }
 
-func TestASeatOpensOnlyIfItSavesMoreThanItsStart(t *testing.T) {
-	for start, want := range map[time.Duration]int{time.Second: 4, 5 * time.Second: 3, 20 * time.Second: 2} {
-		q := &queue{pool: pool.One(nil), seats: 4, closed: 2}
-		for range 3 {
-			q.join()
-		}
-		q.join().open(10*time.Second, start)
-		if got := q.capacity(); got != want {
-			t.Errorf("four routes whose start takes %v get %d seats, want %d", start, got, want)
+func TestOnlyAFindingWithoutARaceLeavesTheVariationsToRun(t *testing.T) {
+	for preemptions, want := range []string{"check explore variations", "check explore"} {
+		var ran []string
+		scriptRoutes(t, func(_ context.Context, route string, turn probe.Turn, out *probe.Outcome) {
+			if route == "/a" {
+				ran = append(ran, turn.StageName)
+			}
+			if turn.StageName == probe.Explore {
+				doubled := schedule.Outcome{Violated: []schedule.Violation{{Invariant: "at-most-once"}}}
+				out.Outcome = nil
+				out.Orders = &schedule.Result{Violating: 1, Schedule: &schedule.Schedule{Preemptions: preemptions, Outcome: doubled}}
+			}
+		}, "check", probe.Explore, probe.CrashPoints, probe.Variations)
+		runRoutes(t.Context(), t, Options{})
+		if got := strings.Join(ran, " "); got != want {
+			t.Errorf("with %d preemptions: %s", preemptions, got)
 		}
 	}
 }
 
-func TestARouteThatCanStopHalfwayHasItsCrashPointsBeforeAnyPair(t *testing.T) {
-	a := planned("check:passed crash-points compete")
-	whole := a.claim(1, true).next
-	a.halfway = true
-	if pair := a.claim(2, true).next; a.claim(1, true).next >= pair || whole <= pair {
-		t.Errorf("ranks: %v with two effects, %v with one, and %v for pairs", a.claim(1, true).next, whole, pair)
+func TestARouteThatNeedsNoTestEndsWithItsCheck(t *testing.T) {
+	for needless, want := range map[bool]bool{true: false, false: true} {
+		test := testOf(t, "version: 4\n"+server, Options{})
+		test.route = &routeTurn{parent: &Test{}, of: &route{Route: combined.Route{Needless: needless}}}
+		r := &round{Test: test, turns: make([]*turn, len(test.stages)), last: math.MaxInt}
+		check := new(turn)
+		check.Fits = true
+		r.concludeCheck(t.Context(), check)
+		if r.needs(1) != want {
+			t.Errorf("needless = %v: the search is needed = %v", needless, !want)
+		}
 	}
 }

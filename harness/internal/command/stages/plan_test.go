@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -14,7 +13,7 @@ const (
 	server   = "start: {command: [serve]}\nrequest: {path: /pay}\n"
 	consumer = "start: {command: [sh]}\nschema: {command: [sh]}\nstores: {AMQP_URL: rabbitmq}\nmessage: {queue: in, body: '{{key}}'}\n"
 
-	shortStages = "check explore crash-points fail-open variations answers race compete"
+	shortStages = "check explore crash-points fail-open compete all-orders kills variations answers race"
 	longStages  = "in-flight storm errors outage crash"
 )
 
@@ -42,7 +41,7 @@ func partsOf(plan []probe.Stage) string {
 }
 
 func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
-	const first = "check explore answers variations race "
+	const traffic = " variations answers race "
 	for name, c := range map[string]struct {
 		file  string
 		o     Options
@@ -50,13 +49,13 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		want  string
 	}{
 		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages},
-		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "compete fail-open crash-points " + longStages + " timers"},
-		"version 3":      {"version: 3\n" + server, Options{}, "", first + "crash-points " + longStages},
+		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points fail-open compete" + traffic + longStages + " timers"},
+		"version 3":      {"version: 3\n" + server, Options{}, "", "check explore crash-points" + traffic + longStages},
 		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
-		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + "compete " + longStages},
-		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points race outage"},
-		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points fail-open stalled-worker variations answers race compete"},
-		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, "check explore crash-points fail-open variations answers race in-flight compete outage"},
+		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
+		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},
+		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points fail-open compete all-orders kills stalled-worker variations answers race"},
+		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.stages) != c.want || test.depth() != c.depth {
 			t.Errorf("%s: %q with %s", name, test.depth(), partsOf(test.stages))
@@ -65,9 +64,16 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 }
 
 func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
-	const want = "check explore crash-points fail-open variations answers race in-flight compete storm errors outage crash"
-	s := agenda{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
-	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != want {
-		t.Error(partsOf(s.plan))
+	r := &round{Test: testOf(t, "version: 4\n"+server, Options{})}
+	r.admit(&turn{Turn: probe.Turn{StageName: combined.Kills}})
+	if got := partsOf(r.stages); got != shortStages+" "+longStages {
+		t.Error(got)
+	}
+}
+
+func TestAPartOfAStageIsChosenByTheWholeOne(t *testing.T) {
+	test := testOf(t, "version: 4\n"+server, Options{Only: []string{combined.Kills}})
+	if got := partsOf(test.stages); got != "check crash-points" {
+		t.Error(got)
 	}
 }

@@ -8,10 +8,7 @@ import (
 
 func TestARefusalCountsAsChanceOnlyOnce(t *testing.T) {
 	var test Test
-	beginsAgain := func(r preflight.Repair) bool {
-		test.noteRepairs([]preflight.Repair{r})
-		return test.repairs.Swap(nil) != nil
-	}
+	beginsAgain := func(r preflight.Repair) bool { return test.mayRepair([]preflight.Repair{r}) }
 	byChance := preflight.Repair{Why: "A message did not get through, but later ones did."}
 	if !beginsAgain(byChance) {
 		t.Error("the first refusal ends the test")

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -122,43 +121,15 @@ func TestAFindingIsSavedAndShownWhileTheTestGoesOn(t *testing.T) {
 	}
 }
 
-func TestAFailureBesideAStageWithASharedStoreIsForgotten(t *testing.T) {
-	runs := 0
-	shares := probe.Probe{Plan: func(*probe.Test) ([]probe.Stage, error) {
-		run := func(_ context.Context, turn probe.Turn) (out probe.Outcome, _ error) {
-			out.Outcome = &result.Outcome{Probe: "script", Coverage: result.Coverage{Tested: true}}
-			out.Outside = turn.StageName == "first"
-			if out.Outside {
-				time.Sleep(time.Second)
-				return out, nil
-			}
-			runs++
-			if runs == 1 {
-				out.Outcome.Find(result.Violation{Invariant: "at-most-once", Sentence: "It ran twice."})
-			}
-			return out, nil
-		}
-		return []probe.Stage{{Name: "first", Run: run}, {Name: "second", Run: run}}, nil
-	}}
-	onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, shares)
-	test := testOf(t, "version: 3\n"+server, Options{Out: t.TempDir()})
-	synctest.Test(t, func(t *testing.T) {
-		got, err := test.Run(t.Context())
-		if err != nil || runs != 2 || got.Exit() != verdict.ExitHeld {
-			t.Errorf("%v, %d runs, exit code %d", err, runs, got.Exit())
-		}
-	})
-}
-
 func TestFinishedStagesStandWhenAGuessedWorkerIsTakenBack(t *testing.T) {
 	const worker = "companions: [{name: clock, command: [tick], found: true}]\n"
 	var runs []string
-	got := scriptedWith(t, worker, Options{}, func(ctx context.Context, test *probe.Test, turn probe.Turn, out *result.Outcome) {
+	got := scriptedWith(t, worker, Options{}, func(_ context.Context, test *probe.Test, turn probe.Turn, out *result.Outcome) {
 		runs = append(runs, turn.StageName)
 		switch {
 		case turn.StageName == "check":
 			turn.Learn(calibration.Calibration{Work: &calibration.Work{}})
-		case turn.AfterCheck(ctx).Work == nil:
+		case turn.Known.Work == nil:
 			t.Error("the calibration is lost")
 		case turn.StageName == "second" && test.Target.Companions[0].Processes() == 2:
 			out.Find(result.Violation{Invariant: "at-most-once", Sentence: "It ran twice."})

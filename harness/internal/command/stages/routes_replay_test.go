@@ -61,7 +61,7 @@ func TestALaterRouteBeginsWithTheDatabaseFileThatAnotherHasFound(t *testing.T) {
 	}
 	first := begin("/orders")
 	first.o.Target.NoteFound(target.Found{Addr: "./shop.db", Store: target.Store{Kind: "sqlite"}})
-	must(first.addLacks())
+	must(first.addLacks(setback{}))
 	later := begin("/refunds").o.Target
 	if len(later.DatabaseFiles()) != 1 || !target.SameService(first.o.Target, later) {
 		t.Errorf("it has the files %q, or starts another service", later.DatabaseFiles())

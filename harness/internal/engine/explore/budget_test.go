@@ -38,8 +38,8 @@ func TestASearchWithABudgetPlaysEachReducedOrderOnceOrElseOnePreemption(t *testi
 	if r := search(8, short); r.Exit() != 0 || r.Preemptions != 1 {
 		t.Errorf("exit code %d: %s", r.Exit(), r.Claim())
 	}
-	if r := search(8, Preview(short, 2)); r.Schedules != 2 || r.Complete || len(r.Open) > 0 {
-		t.Errorf("the preview: %s", r.Claim())
+	if r := search(8, Likeliest(short)); r.Schedules > 1+2*mostHolds || !r.Likeliest || r.Preemptions != 0 || r.Exit() != 0 {
+		t.Errorf("the likeliest races: %s", r.Claim())
 	}
 }
 

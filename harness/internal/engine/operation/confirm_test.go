@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -76,7 +77,7 @@ func TestAFindingWithShortSleepsMustComeAgainAtTheRealSpeed(t *testing.T) {
 		r := newRunner(&testbed.Testbed{})
 		r.Expect(Waits{Sleeps: speed.Sleeps{{Site: "pay.js:7", Lasts: 2 * time.Second}}})
 		isSlow := func() bool {
-			asleep, _ := r.speed.Set(Trial, r.findings.OnNewProcesses())
+			asleep, _ := r.speed.Set(Trial, r.findings.Replay() != confirm.NoReplay)
 			return asleep > 0
 		}
 		counts, err := r.ConfirmBy(t.Context(), Finding{Violated: []schedule.Violation{{Invariant: "at-most-once"}}}, func() (bool, error) {

@@ -107,16 +107,16 @@ func TestStagesShareOnlyCalibrationsAndOutcomes(t *testing.T) {
 	}
 }
 
-// A stage runs at the end of one chain of calls, so that only its lane can repeat it.
-func TestOnlyPackageRerunDecidesThatAStageRunsAgain(t *testing.T) {
-	chain := map[string]int{"probe.Stage.Run": 0, "probe.Test.Play": 0, "stages.Test.play": 0, "stages.host.takeTurn": 0}
+// A stage runs at the end of one chain of calls, so that only a repair can run it again.
+func TestOnlyTheLoopRunsAStage(t *testing.T) {
+	chain := map[string]int{"probe.Stage.Run": 0, "probe.Test.Play": 0, "stages.Test.takeTurn": 0}
 	for _, p := range load(t, "internal/probe", "internal/command/stages") {
 		if p.Name != "probe" && p.Name != "stages" {
 			continue
 		}
 		for _, u := range usesIn(p) {
 			if u.name == "verdict.Unconfirmed" || u.name == "result.Unconfirmed" {
-				t.Errorf("%s decides what an unconfirmed finding leaves; ask rerun.Turn", u.file)
+				t.Errorf("%s decides what an unconfirmed finding leaves; ask package confirm", u.file)
 			}
 		}
 		for _, file := range p.Syntax {
@@ -125,7 +125,7 @@ func TestOnlyPackageRerunDecidesThatAStageRunsAgain(t *testing.T) {
 				if _, runsStage := chain[name]; runsStage {
 					chain[name]++
 					if slices.ContainsFunc(around, isLoop) {
-						t.Errorf("%s repeats a stage; add a rerun.Repetition", p.Fset.Position(n.Pos()))
+						t.Errorf("%s repeats a stage; return a probe.Setback", p.Fset.Position(n.Pos()))
 					}
 				}
 				return true
@@ -134,7 +134,7 @@ func TestOnlyPackageRerunDecidesThatAStageRunsAgain(t *testing.T) {
 	}
 	for name, calls := range chain {
 		if calls != 1 {
-			t.Errorf("%s is called in %d places, want 1; to repeat a stage, add a rerun.Repetition", name, calls)
+			t.Errorf("%s is called in %d places, want 1; to ask for a repair, return a probe.Setback", name, calls)
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
@@ -22,23 +21,21 @@ func TestAProbeGetsOnlyATestbedThatFitsIt(t *testing.T) {
 	explorer := Needs{Options: testbed.Options{Ordered: true, Replicas: 3}}
 	traffic := Needs{Options: testbed.Options{Replicas: 2}, plan: 7}
 	for name, c := range map[string]struct {
-		bed      *bed
-		needs    Needs
-		reserved bool
-		want     bool
+		bed   *bed
+		needs Needs
+		want  bool
 	}{
-		"the explorer after the check":    {with(true, 3, 1), explorer, true, true},
-		"the explorer after traffic":      {with(true, 3, 0, 1), explorer, false, false},
-		"the explorer without its roles":  {with(false, 3, 0), explorer, false, false},
-		"traffic after other traffic":     {with(false, 2, 1, 1), traffic, true, true},
-		"the same keys again":             {with(false, 2, 0, 7), traffic, false, false},
-		"too few processes":               {with(false, 1, 0), traffic, false, false},
-		"traffic after the explorer":      {with(true, 3, 0), traffic, false, true},
-		"traffic before the crash points": {with(true, 3, 0), traffic, true, false},
-		"companions on ordered paths":     {with(true, 3, 1), traffic, false, false},
-		"a probe that wants a new one":    {with(false, 2, 0), Needs{New: true}, false, false},
+		"the explorer after the check":   {with(true, 3, 1), explorer, true},
+		"the explorer after traffic":     {with(true, 3, 0, 1), explorer, false},
+		"the explorer without its roles": {with(false, 3, 0), explorer, false},
+		"traffic after other traffic":    {with(false, 2, 1, 1), traffic, true},
+		"the same keys again":            {with(false, 2, 0, 7), traffic, false},
+		"too few processes":              {with(false, 1, 0), traffic, false},
+		"traffic after the explorer":     {with(true, 3, 0), traffic, true},
+		"companions on ordered paths":    {with(true, 3, 1), traffic, false},
+		"a probe that wants a new one":   {with(false, 2, 0), Needs{New: true}, false},
 	} {
-		if got := c.bed.fits(c.needs, Limits{Reserved: c.reserved}); got != c.want {
+		if got := c.bed.fits(c.needs); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
@@ -80,25 +77,13 @@ func TestALogReachesItsProbeWithoutWhatWasTyped(t *testing.T) {
 	}
 }
 
-func TestATurnWithAFindingGetsNoFurtherReload(t *testing.T) {
-	for _, remembers := range []bool{false, true} {
-		p, needs := One(nil).ForTurn(calibration.Calibration{}, true), Needs{Replays: true}
-		p.turn.remembers.Store(remembers)
-		before := p.takesReloaded(needs)
-		isVoid := p.EndReloads()
-		if !before || p.takesReloaded(needs) || isVoid != remembers {
-			t.Errorf("remembers = %v: before = %v, void = %v", remembers, before, isVoid)
-		}
+func TestEachReasonForAFailedReloadIsToldOnce(t *testing.T) {
+	var told []string
+	p := New(nil, func(line string) { told = append(told, line) })
+	for _, why := range []string{"the schema differs", "the state has jobs", "the schema differs"} {
+		p.tellFailure(t.Context(), errors.New(why))
 	}
-}
-
-func TestWhileRoutesShareProcessesANewTestbedFitsEverySearch(t *testing.T) {
-	p := One(nil)
-	p.take(Needs{Options: testbed.Options{Ordered: true, Replicas: 3}})
-	for sofar, want := range map[reloads]int{{}: 2, {tried: 1}: 3, {tried: 9, failed: 9}: 2} {
-		p.reloads = sofar
-		if got := p.replicasFor(Needs{Options: testbed.Options{Ordered: true, Replicas: 2}}); got != want {
-			t.Errorf("%+v: %d servers", sofar, got)
-		}
+	if len(told) != 2 || !strings.HasSuffix(told[0], "the schema differs") {
+		t.Errorf("told %q", told)
 	}
 }

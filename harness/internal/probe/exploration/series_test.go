@@ -9,7 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-func TestWhichSearchesLeaveTheirProcessesToOthers(t *testing.T) {
+func TestWhichSearchesLeaveTheirDataToOthers(t *testing.T) {
 	anError, doubled := schedule.Violation{Invariant: "someone-succeeds"}, schedule.Violation{Invariant: "at-most-once"}
 	for name, c := range map[string]struct {
 		violated []schedule.Violation
@@ -17,15 +17,14 @@ func TestWhichSearchesLeaveTheirProcessesToOthers(t *testing.T) {
 		want     pool.State
 	}{
 		"no step to hold":      {nil, verdict.AskEach(verdict.NoSteps, "no proxy"), pool.Working},
-		"an open key":          {nil, verdict.AskEach(verdict.Unfinished, "no answer"), pool.Spoilt},
+		"an open key":          {nil, verdict.AskEach(verdict.Unfinished, "no answer"), pool.Changed},
 		"an error answer":      {[]schedule.Violation{anError}, nil, pool.Changed},
-		"and doubled work too": {[]schedule.Violation{anError, doubled}, nil, pool.Spoilt},
+		"and doubled work too": {[]schedule.Violation{anError, doubled}, nil, pool.Changed},
 	} {
 		x := newExploration(ExploreOptions{})
 		x.lease = &pool.Lease{Shared: true}
 		x.useTestbed(&testbed.Testbed{})
-		outcomes := []schedule.OutcomeCount{{Outcome: schedule.Outcome{Violated: c.violated}}}
-		x.noteSearch(schedule.Result{Violating: len(c.violated), Outcomes: outcomes}, verdict.Ask(c.asks...), nil)
+		x.noteResult(len(c.violated), verdict.Ask(c.asks...), nil)
 		if got := x.stateOfTestbed(t.Context()); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}

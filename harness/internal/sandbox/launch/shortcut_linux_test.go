@@ -33,7 +33,8 @@ type launched struct {
 
 func newLaunched(t *testing.T, script string) launched {
 	l := launched{T: t, dir: filepath.Join(t.TempDir(), "app"), script: script}
-	l.ctx, l.use = new(shortcut.Book).Open(t.Context())
+	l.ctx = new(shortcut.Book).Open(t.Context())
+	l.use = shortcut.In(l.ctx)
 	l.must(os.MkdirAll(filepath.Join(l.dir, "real"), 0o755))
 	for name, text := range map[string]string{"s.js": launchedServer, "built.js": "old", "package.json": `{"scripts": {"start": "node s.js"}}`} {
 		l.must(os.WriteFile(filepath.Join(l.dir, name), []byte(text), 0o644))

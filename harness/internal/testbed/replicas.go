@@ -39,25 +39,47 @@ func (b *Testbed) enterRunning(ctx context.Context) error {
 	return nil
 }
 
-// startReplicas starts the first server process alone, as its author does: it may create tables or rows. The others
-// start together. If one of them exits, as at the lock of a migration, it is started once more by itself, and later
-// testbeds start their processes in turn.
+// StartServers starts further servers on an open testbed, until it has n. Nothing else may use the testbed meanwhile.
+// After an error, it can only be closed.
+func StartServers(ctx context.Context, b *Testbed, n int) error {
+	if b.Target.Running() || len(b.entrances) >= n {
+		return nil
+	}
+	began := time.Now()
+	defer b.statements.leaveOut()()
+	err := b.guarded(ctx, func(ctx context.Context) error { return b.startUpTo(ctx, n) })
+	b.publish()
+	b.openTook += time.Since(began)
+	if err != nil {
+		return unreachable(b.withCallTrouble(err))
+	}
+	return nil
+}
+
+// startReplicas starts the servers with which a testbed opens.
 func (b *Testbed) startReplicas(ctx context.Context) error {
 	if err := b.chooseRole(ctx); err != nil {
 		return err
 	}
-	replicas := cmp.Or(b.options.Replicas, b.Target.Start.Replicas)
+	return b.startUpTo(ctx, cmp.Or(b.options.Replicas, b.Target.Start.Replicas))
+}
+
+// startUpTo starts the first server process alone, as its author does: it may create tables or rows. The others
+// start together. If one of them exits, as at the lock of a migration, it is started once more by itself, and later
+// testbeds start their processes in turn.
+func (b *Testbed) startUpTo(ctx context.Context, replicas int) error {
+	running := len(b.entrances)
 	inTurn := &habit.Of(b.Target).StartsInTurn
 	firstAlone := b.options.recorded == nil || !b.Target.HasSchema() // a server has run on recorded tables before
 	startsInTurn := inTurn.Load()
-	together := replicas > 2 || replicas == 2 && !firstAlone
+	together := replicas-max(running, 1) > 1 || running == 0 && replicas == 2 && !firstAlone
 	group, starting := errgroup.WithContext(ctx)
 	if together {
 		starting = launch.BesideOthers(starting)
 	}
 	exited := make(chan *target.Replica, replicas)
 	var given []target.Addresses
-	for n := 1; n <= replicas; n++ {
+	for n := running + 1; n <= replicas; n++ {
 		addresses := b.addresses
 		if err := b.openPaths(ctx, n, &addresses); err != nil {
 			return errors.Join(err, group.Wait())
@@ -101,6 +123,9 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	}
 	if err != nil {
 		return b.ofFurtherProcess(err)
+	}
+	if running > 0 { // the first server has made its tables, so the role is settled
+		return nil
 	}
 	return b.restartIfRestricted(ctx, given)
 }

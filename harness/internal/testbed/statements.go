@@ -44,6 +44,19 @@ func (s *statements) ready() {
 	s.databases = map[string]bool{}
 }
 
+// leaveOut does the same for a later start, until its result is called.
+func (s *statements) leaveOut() (end func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	used := s.databases
+	s.databases = nil
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.databases = used
+	}
+}
+
 // DropsAtStart reports whether the servers have dropped or emptied a table of PostgreSQL while they started.
 func DropsAtStart(b *Testbed) bool { return b.statements.dropsAtStart }
 

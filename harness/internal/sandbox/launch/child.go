@@ -25,6 +25,7 @@ type site interface {
 	findPort(context.Context, *process.Process) error
 	patience() time.Duration
 	noteReady()
+	isOld() bool // the child has got another view of the files
 	close()
 }
 
@@ -35,6 +36,7 @@ type Child struct {
 
 	starting sync.Mutex // held while the process is started
 	site     site
+	port     int // of this machine, which leads to the site
 
 	mu     sync.Mutex // guards what follows
 	proc   *process.Process
@@ -61,6 +63,9 @@ func (c *Child) Start(ctx context.Context) (err error) {
 	ctx, end := linger.Limited(ctx)
 	defer end()
 	if c.site != nil {
+		if err := c.renewSite(); err != nil {
+			return err
+		}
 		return c.startProcess(ctx)
 	}
 	for range portAttempts {
@@ -74,6 +79,15 @@ func (c *Child) Start(ctx context.Context) (err error) {
 	return fmt.Errorf("%w; if the command names a port, write {{port}} instead; %w", err, ErrFixedPort)
 }
 
+// renewSite replaces a site that is old, and keeps the URL.
+func (c *Child) renewSite() (err error) {
+	if c.site.isOld() {
+		c.site.close()
+		c.site, err = c.open(c.port)
+	}
+	return err
+}
+
 func (c *Child) openSite() error {
 	port, err := loopback.FreePort()
 	if err != nil {
@@ -82,6 +96,7 @@ func (c *Child) openSite() error {
 	if c.site != nil {
 		c.site.close()
 	}
+	c.port = port
 	c.site, err = c.open(port)
 	c.mu.Lock()
 	defer c.mu.Unlock()

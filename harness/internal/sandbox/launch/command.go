@@ -60,6 +60,7 @@ type machine struct {
 func (m machine) port() int               { return m.given }
 func (m machine) patience() time.Duration { return portWithin }
 func (m machine) noteReady()              {}
+func (m machine) isOld() bool             { return false }
 func (m machine) close()                  {}
 
 // plan takes no shortcut, because only the seal shows what a launcher does.

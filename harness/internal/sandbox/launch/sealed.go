@@ -75,10 +75,11 @@ type enclosure struct {
 func (e *enclosure) port() int                 { return e.given }
 func (e *enclosure) start(cmd *exec.Cmd) error { return e.space.Start(cmd) }
 func (e *enclosure) patience() time.Duration   { return lookForPortEvery }
+func (e *enclosure) isOld() bool               { return e.space.HasOldView() }
 func (e *enclosure) close()                    { e.space.Close() }
 
 func (e *enclosure) plan(ctx context.Context, program process.Spec) *shortcut.Start {
-	return shortcut.In(ctx).Plan(e.spec.Kind, e.space, e.launcher.Network.View, program, e.given)
+	return shortcut.In(ctx).Plan(e.spec.Kind, e.space, e.space.View(), program, e.given)
 }
 
 const lookForPortEvery = 100 * time.Millisecond

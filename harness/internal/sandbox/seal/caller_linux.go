@@ -27,13 +27,17 @@ func (s *Space) start(cmd *exec.Cmd) error {
 	if err := s.ns.holder.Enter(cmd); err != nil {
 		return err
 	}
-	return s.network.watch.StartAnswering(cmd, s.answerCall, s.network.View.Calls()...)
+	return s.network.watch.StartAnswering(cmd, s.answerCall, s.view.Calls()...)
 }
 
 // answerCall lets the kernel make each call that cannot leave the namespace, and routes the others.
 func (s *Space) answerCall(call *netwatch.Call) {
 	trace := s.trace.Load()
-	if s.network.View.Answer(call, s.network.spawn, func(path string) { trace.noteWrite(call.PID, path) }) {
+	writes := func(path string) {
+		trace.noteWrite(call.PID, path)
+		s.noteWrite(call.PID, path)
+	}
+	if s.view.Answer(call, s.network.spawn, writes) {
 		return
 	}
 	fd, err := call.Socket()
@@ -73,7 +77,7 @@ func (s *Space) noteListen(c *caller) {
 	bound, _ := unix.Getsockname(c.fd) // the kernel refuses what is no socket
 	switch at := bound.(type) {
 	case *unix.SockaddrUnix:
-		s.network.noteSocket(c.call.Abs(at.Name))
+		s.network.noteSocket(s.view, c.call.Abs(at.Name))
 	case *unix.SockaddrInet4:
 		s.noteListener(netip.AddrPortFrom(reachable(netip.AddrFrom4(at.Addr), false), uint16(at.Port)))
 	case *unix.SockaddrInet6:

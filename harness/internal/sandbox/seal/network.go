@@ -49,12 +49,13 @@ type Network struct {
 	// Shared says whether the testbed answers at a local address even if a process of the service listens there: each
 	// replica would start a store of its own. It may be nil, and must be set before a process starts.
 	Shared func(addr string) bool
-	// View has the files that all processes see. It may be nil, and must be set before a process starts.
+	// View has the files that the processes see, unless SetView gives them others. It may be nil, and must be set before a process starts.
 	View *view.View
 
 	watch  *netwatch.Watch
 	answer func(*Dial)
 	names  names
+	files  files
 	ready  atomic.Bool
 
 	ctx    context.Context // ends with Close
@@ -73,6 +74,7 @@ type Network struct {
 // The caller must Close the network, and then the watch.
 func New(watch *netwatch.Watch, answer func(*Dial)) *Network {
 	n := &Network{watch: watch, answer: answer, covers: map[string]cover{}}
+	n.files.own, n.files.written = map[Process]*view.View{}, map[string]Written{}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n
 }
@@ -146,11 +148,13 @@ func (n *Network) Open(who Process, port int) (*Space, error) {
 	n.mu.Lock()
 	maps.Copy(files, n.covers)
 	n.mu.Unlock()
-	ns, err := openNamespace(n.View, files)
+	v := n.viewOf(who)
+	ns, err := openNamespace(v, files)
 	if err != nil {
 		return nil, err
 	}
 	s := newSpace(n, who, ns, port)
+	s.view = v
 	n.mu.Lock()
 	n.spaces = append(n.spaces, s)
 	n.mu.Unlock()
@@ -177,9 +181,9 @@ func (n *Network) openSpaces() []*Space {
 	return slices.Clone(n.spaces)
 }
 
-// noteSocket notes a Unix socket of the service. All its processes share the files.
-func (n *Network) noteSocket(path string) {
-	if file, err := os.Stat(n.View.Locate(path)); err == nil && !n.hasSocket(path) {
+// noteSocket notes a Unix socket of the service, at its path in a view.
+func (n *Network) noteSocket(v *view.View, path string) {
+	if file, err := os.Stat(v.Locate(path)); err == nil && !n.hasSocket(v, path) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.sockets = append(n.sockets, file)
@@ -187,8 +191,8 @@ func (n *Network) noteSocket(path string) {
 	n.watch.Forget(path)
 }
 
-func (n *Network) hasSocket(path string) bool {
-	file, err := os.Stat(n.View.Locate(path))
+func (n *Network) hasSocket(v *view.View, path string) bool {
+	file, err := os.Stat(v.Locate(path))
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return err == nil && slices.ContainsFunc(n.sockets, func(own os.FileInfo) bool { return os.SameFile(own, file) })

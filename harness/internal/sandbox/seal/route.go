@@ -95,7 +95,7 @@ func (s *Space) routeUnix(c *caller, path string, isStream bool) {
 	case resolvesNames(path): // the C library then asks the resolver of the space
 	case strings.HasPrefix(path, "@"), netwatch.IsSystemSocket(path), s.network.watch.Owns(path):
 		d.proceed()
-	case s.network.hasSocket(path) && !s.network.shares(d):
+	case s.network.hasSocket(s.view, path) && !s.network.shares(d):
 		d.proceed()
 	case isStream:
 		s.network.answer(d)

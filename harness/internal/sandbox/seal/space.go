@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 )
 
 // Space is the network of one process and its descendants. It outlives them, so a server can be started in it again.
@@ -21,6 +22,7 @@ type Space struct {
 	network *Network
 	who     Process
 	ns      *namespace
+	view    *view.View   // may be nil
 	port    atomic.Int64 // see SetPort
 	group   atomic.Int64 // the process group of the last start
 	awaited sync.Map     // ports; see awaitListener

@@ -15,7 +15,7 @@ func (v *View) CausedError() string {
 	if v == nil {
 		return ""
 	}
-	l := &v.errors
+	l := v.errors
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, o := range l.originals {

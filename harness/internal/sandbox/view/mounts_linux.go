@@ -89,8 +89,10 @@ func (v *View) overlayOf(a Area) (overlay, error) {
 	if kept := filepath.Join(v.inherited, a.name()); v.inherited != "" && exists(kept) {
 		if !Within(kept, a.Path) {
 			o.Lower = slices.Insert(o.Lower, 0, kept)
-		} else if err := (merger{}).merge(kept, o.Upper); err != nil { // one lower layer may not lie inside another
-			return o, err
+		} else if !v.isFork { // one lower layer may not lie inside another. A fork has got these files from its origin
+			if err := (merger{}).merge(kept, o.Upper); err != nil {
+				return o, err
+			}
 		}
 	}
 	if info, err := os.Stat(a.Path); err == nil { // the top of an overlay looks like its upper folder

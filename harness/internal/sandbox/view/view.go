@@ -36,8 +36,9 @@ type Options struct {
 type View struct {
 	options Options
 	folder  *tempdir.Folder
-	areas   []Area // the outer ones first
-	errors  errorLog
+	areas   []Area    // the outer ones first
+	errors  *errorLog // a fork has that of its origin
+	isFork  bool
 	moving  sync.Mutex // of two moves of one file, only one may succeed
 
 	mu        sync.Mutex
@@ -78,7 +79,7 @@ func New(o Options) (*View, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &View{options: o, areas: areas}
+	v := &View{options: o, areas: areas, errors: &errorLog{}}
 	if v.folder, err = tempdir.New(filepath.Join(home, "idemstorm-view-")); err != nil {
 		return nil, err
 	}
@@ -113,6 +114,7 @@ func Available(dir string, through []string) error {
 func (v *View) coversEmptyFolder() bool {
 	empty := filepath.Join(v.folder.Path, "empty")
 	plain := &View{options: Options{Dir: empty}, areas: []Area{{Path: empty, Written: empty + ".written", Project: true}}}
+	plain.errors = v.errors
 	_ = os.Mkdir(empty, 0o700) // then the mount fails
 	m, err := plain.mount()
 	if err == nil {
@@ -149,17 +151,28 @@ func (v *View) PreloadFolders() []string {
 }
 
 // LetsThrough reports whether the writes to a path without links are real.
-func (v *View) LetsThrough(path string) bool {
+func (v *View) LetsThrough(path string) bool { return v.PassesThrough()(path) }
+
+// PassesThrough returns LetsThrough for many paths.
+func (v *View) PassesThrough() func(path string) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return slices.ContainsFunc(v.options.Through, func(through string) bool { return Within(path, Resolved(through)) })
+	var all []string
+	for _, through := range v.options.Through {
+		all = append(all, Resolved(through))
+	}
+	return func(path string) bool {
+		return slices.ContainsFunc(all, func(through string) bool { return Within(path, through) })
+	}
 }
 
 func (v *View) mount() (*mounts, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.mounted == nil && v.failed == nil {
-		v.inherited = v.options.Base.newest()
+		if !v.isFork {
+			v.inherited = v.options.Base.newest()
+		}
 		v.mounted, v.failed = v.openMounts()
 	}
 	return v.mounted, v.failed

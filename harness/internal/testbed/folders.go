@@ -70,7 +70,7 @@ func (b *Testbed) Folders() (folders []capture.Folder) {
 		})
 	}
 	if b.view != nil {
-		return append(folders, b.viewedFolders()...)
+		return slices.Concat(folders, b.viewedFolders(), b.ownFolders())
 	}
 	working.Lock()
 	defer working.Unlock()
@@ -103,14 +103,20 @@ func (b *Testbed) viewedFolders() (folders []capture.Folder) {
 			if writable == a.Path { // the view is not mounted
 				writable = ""
 			}
-			folders = append(folders, capture.Folder{
-				Path: a.Written, Writable: writable, Without: without,
-				Name:   func(name string) string { return b.fileName(filepath.Join(a.Path, name)) },
-				Origin: func(name string) string { return b.view.Origin(a, name) },
-			})
+			folder := b.folderOf(b.view, a)
+			folder.Writable, folder.Without = writable, without
+			folders = append(folders, folder)
 		}
 	}
 	return folders
+}
+
+func (b *Testbed) folderOf(v *view.View, a view.Area) capture.Folder {
+	return capture.Folder{
+		Path:   a.Written,
+		Name:   func(name string) string { return b.fileName(filepath.Join(a.Path, name)) },
+		Origin: func(name string) string { return v.Origin(a, name) },
+	}
 }
 
 // fileName names a path without links for people: from the working directory if it is near, and from ~ if it can.

@@ -40,14 +40,19 @@ func (b *Testbed) enterRunning(ctx context.Context) error {
 }
 
 // StartServers starts further servers on an open testbed, until it has n. Nothing else may use the testbed meanwhile.
-// After an error, it can only be closed.
+// After an error, it may have a server that does not run.
 func StartServers(ctx context.Context, b *Testbed, n int) error {
 	if b.Target.Running() || len(b.entrances) >= n {
 		return nil
 	}
+	return b.startLater(ctx, func(ctx context.Context) error { return b.startUpTo(ctx, n) })
+}
+
+// startLater counts a start on an open testbed as a part of its opening.
+func (b *Testbed) startLater(ctx context.Context, start func(context.Context) error) error {
 	began := time.Now()
 	defer b.statements.leaveOut()()
-	err := b.guarded(ctx, func(ctx context.Context) error { return b.startUpTo(ctx, n) })
+	err := b.guarded(ctx, start)
 	b.publish()
 	b.openTook += time.Since(began)
 	if err != nil {
@@ -71,6 +76,7 @@ func (b *Testbed) startUpTo(ctx context.Context, replicas int) error {
 	running := len(b.entrances)
 	inTurn := &habit.Of(b.Target).StartsInTurn
 	firstAlone := b.options.recorded == nil || !b.Target.HasSchema() // a server has run on recorded tables before
+	firstAlone = firstAlone || b.keepsApart()                        // the others get a copy of its build
 	startsInTurn := inTurn.Load()
 	together := replicas-max(running, 1) > 1 || running == 0 && replicas == 2 && !firstAlone
 	group, starting := errgroup.WithContext(ctx)
@@ -89,6 +95,9 @@ func (b *Testbed) startUpTo(ctx context.Context, replicas int) error {
 			return errors.Join(err, group.Wait())
 		}
 		given = append(given, addresses)
+		if err := b.giveView(n); err != nil {
+			return errors.Join(err, group.Wait())
+		}
 		replica, err := b.newReplica(ctx, n, addresses)
 		if err != nil {
 			return errors.Join(err, group.Wait())

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -35,6 +36,8 @@ type setup struct {
 	users map[int64]map[string]string
 	keys  target.Saved
 	took  time.Duration // see SetupTook
+
+	atFirst atomic.Bool // the requests go to the first server, whose files are being watched
 }
 
 // SetupTook is the shortest time that the setup requests of one key have taken alone; 0 if there were none.
@@ -213,6 +216,9 @@ func (limitedError) Error() string { return throttle.TooLittle }
 // sendSetup sends one setup request, to the last server process, and reads the values from its answer.
 func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int, user map[string]string, v target.Values) (map[string]string, error) {
 	urls := b.URLs()
+	if b.setup.atFirst.Load() {
+		urls = urls[:1]
+	}
 	req, err := b.Target.SetupRequest(place, urls[len(urls)-1], user, v)
 	if err != nil {
 		return nil, err

@@ -117,6 +117,7 @@ type Testbed struct {
 	awsFiles         *tempdir.Folder // see hideAWS; may be nil
 	view             *view.View      // nil if the service works on the real files
 	base             *view.Base      // of the view; may be nil
+	own              ownViews
 	viewed           viewedDatabases
 	nameChangedFiles func(context.Context) // see listRealFiles; may be nil
 	databases        projectDatabases
@@ -329,6 +330,12 @@ func (b *Testbed) reset(ctx context.Context) error {
 	return nil
 }
 
+// Refill follows a start that may have emptied the tables. It runs the reset again, and forgets the setup requests.
+func Refill(ctx context.Context, b *Testbed) error {
+	b.ForgetSetup()
+	return b.guarded(ctx, b.reset)
+}
+
 // PrintExecutions runs the command that lists the executions, on the stores themselves.
 func (b *Testbed) PrintExecutions(ctx context.Context) ([]byte, error) {
 	addresses := b.addresses
@@ -454,7 +461,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()
-	errs = append(errs, b.view.Close(), b.databases.close(), b.preloads.Close(), b.stacks.Close())
+	errs = append(errs, b.own.close(), b.view.Close(), b.databases.close(), b.preloads.Close(), b.stacks.Close())
 	if b.nameChangedFiles != nil {
 		b.nameChangedFiles(ctx)
 	}

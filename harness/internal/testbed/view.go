@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -64,12 +65,12 @@ func (b *Testbed) keepBuild(ctx context.Context) error {
 	if b.view == nil || !b.base.FirstStart() {
 		return nil
 	}
-	return b.view.Keep(b.databaseCopiers(ctx))
+	return b.view.Keep(b.withoutPidFiles(b.databaseCopiers(ctx)))
 }
 
 // trespassInView names what the view cannot serve; "" for nothing.
 func (b *Testbed) trespassInView() string {
-	if why := b.uncapturedDatabase(); why != "" {
+	if why := cmp.Or(b.uncapturedDatabase(), b.databaseInOwnView()); why != "" {
 		return why
 	}
 	return b.view.CausedError()

@@ -37,24 +37,14 @@ func (db viewedDatabase) isWritten() bool { return db.driver.Stamp(db.Path) != d
 
 // captureViewedDatabases attaches the stores that the service may keep in any file.
 func (b *Testbed) captureViewedDatabases(ctx context.Context) error {
-	areas, roots := b.view.Areas(), map[string]string{}
-	for _, a := range areas {
-		roots[a.Path] = a.Written
-	}
+	b.viewed.search = databaseSearch(b.view)
 	for _, path := range b.namedDatabases() {
 		if a, name, found := b.view.AreaOf(path); found {
-			roots[path] = filepath.Join(a.Written, name)
+			b.viewed.search.Roots[path] = filepath.Join(a.Written, name)
 		}
 		if err := b.blankIfWithheld(ctx, path); err != nil {
 			return fmt.Errorf("give the test an empty database in place of %s: %w", path, err)
 		}
-	}
-	b.viewed.search = &capture.Search{
-		Roots: roots, Most: mostEntries,
-		Skips: func(path string) bool { // a link may lead to a real file
-			return !slices.ContainsFunc(areas, func(a view.Area) bool { return view.Within(path, a.Written) })
-		},
-		Fits: func(path string, size int64) bool { return driverOfFile(path, size).InFiles },
 	}
 	for _, d := range drivers.All {
 		if !d.InFiles {
@@ -74,6 +64,21 @@ func (b *Testbed) captureViewedDatabases(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// databaseSearch looks for the files of embedded stores among those that were written in a view.
+func databaseSearch(v *view.View) *capture.Search {
+	areas, roots := v.Areas(), map[string]string{}
+	for _, a := range areas {
+		roots[a.Path] = a.Written
+	}
+	return &capture.Search{
+		Roots: roots, Most: mostEntries,
+		Skips: func(path string) bool { // a link may lead to a real file
+			return !slices.ContainsFunc(areas, func(a view.Area) bool { return view.Within(path, a.Written) })
+		},
+		Fits: func(path string, size int64) bool { return driverOfFile(path, size).InFiles },
+	}
 }
 
 // namedDatabases are the files under stores, without links.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
@@ -20,6 +21,19 @@ func NewChooser(bed *testbed.Testbed) Chooser {
 
 // Checkpoint saves the data before the first operation.
 func (c Chooser) Checkpoint(ctx context.Context) error { return c.data.Checkpoint(ctx) }
+
+// GoBack precedes a change that later operations must begin with, such as the start of a further server. If the data go
+// back between operations, they do so now, and the next operation takes a new checkpoint.
+func GoBack(ctx context.Context, ops Runner) error {
+	r := ops.(*runner)
+	if !r.data.Way().Rewinds {
+		return r.Await(ctx, wait.Settled())
+	}
+	if err := r.data.Strategy().Next(ctx); err != nil {
+		return err
+	}
+	return r.data.DropCheckpoint(ctx)
+}
 
 // NotRewound names the stores that the checkpoint lacks.
 func (c Chooser) NotRewound() []string { return c.data.NotRewound() }

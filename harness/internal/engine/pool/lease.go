@@ -71,6 +71,9 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 		o.Follow, o.Lazy = true, true
 	}
 	l.bed = &bed{options: o, folder: folder, state: Working}
+	if n.FirstAlone {
+		o.Replicas = 1
+	}
 	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.route.recorded)
 	l.Testbed = l.bed.Testbed
 	if err == nil && !n.Own && l.pool.expectsReloads(o.Target) {

@@ -110,6 +110,9 @@ type Needs struct {
 	// AfterTraffic also takes an explored one that has had traffic, for a probe that makes its own reference.
 	AfterTraffic bool
 
+	// FirstAlone asks only for the first server. The probe starts the others itself.
+	FirstAlone bool
+
 	// Replays says that the probe compares its first request with a recording, which proves a reload.
 	Replays bool
 
@@ -121,7 +124,7 @@ type Needs struct {
 // Its own gives companions paths that the faults of a scenario would strike.
 func (b *bed) fits(n Needs) bool {
 	switch {
-	case n.New, n.Own, slices.Contains(b.plans, n.plan), len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
+	case n.New, n.Own, slices.Contains(b.plans, n.plan), !n.FirstAlone && len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
 		return false
 	case len(n.Target.Seed.Command) > 0 && b.options.Population.Users < n.Population.Users:
 		return false

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 )
@@ -29,10 +30,14 @@ func (c *targetCheck) learn(news calibration.Calibration) {
 	}
 }
 
-// noteStart looks at the last server, which has had no request so far.
-func (c *targetCheck) noteStart(context.Context) error {
+// noteStart looks at the last server, which has had no request so far. Many servers listen before they connect.
+func (c *targetCheck) noteStart(ctx context.Context) error {
 	servers := c.Bed.Replicas
-	c.silentStart = len(servers) > 1 && testbed.SentBy(c.Bed, servers[len(servers)-1]) == 0
+	isSilent := func() bool { return len(servers) > 1 && testbed.SentBy(c.Bed, servers[len(servers)-1]) == 0 }
+	if c.hasJustStarted {
+		wait.ForLateWrite(ctx, isSilent)
+	}
+	c.silentStart = isSilent()
 	return nil
 }
 

@@ -103,6 +103,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil, New: l.Start > AnyProcesses}
 	}
 	shortcut.In(ctx).Suspend(l.Start == WholeCommand)
+	needs.FirstAlone = beginsWithOne(t)
 	lease, err := p.Borrow(ctx, needs)
 	if err != nil {
 		return errors.Join(err, starts.afterStart(ctx, err))
@@ -110,7 +111,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
 	c.suspect, c.mayDecide = l.suspect, l.MayDecide
-	c.scheduler = l.HasScheduler
+	c.scheduler, c.servers = l.HasScheduler, serversFor(needs)
 	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
 	if lease.Reloaded {
 		c.beginReloaded()
@@ -124,6 +125,10 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	awaitWorkerSearch := starts.watchJobs(ctx, lease.Testbed)
 	err = c.run(ctx)
 	awaitWorkerSearch()
+	if c.unstarted != nil && !lease.Reloaded {
+		err = lease.Moved(c.unstarted)
+		return errors.Join(err, lease.End(ctx, pool.Spoilt), starts.afterStart(ctx, err))
+	}
 	if err == nil && !c.failed && c.calibrates {
 		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			err = nil
@@ -206,7 +211,7 @@ func ownTestbed(t target.Target, dir string) pool.Needs {
 // run goes through the steps, until one fails.
 func (c *targetCheck) run(ctx context.Context) error {
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.noteStart, c.measureSleeps, c.sendFirst, c.checkDatabase, c.sendAgain, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.startFurther, c.noteStart, c.measureSleeps, c.sendFirstToAll, c.checkDatabase, c.sendAgain, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
 		var limit throttle.Error
 		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil
@@ -248,6 +253,10 @@ type targetCheck struct {
 	starts     starts
 	trials     *trials  // nil if no repair can be written
 	repairs    []Repair // with which the test must begin again
+
+	servers        int   // that the testbed must have after the first requests
+	hasJustStarted bool  // some of them
+	unstarted      error // why one did not start
 
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys

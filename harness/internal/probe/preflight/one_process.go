@@ -25,13 +25,13 @@ func (s starts) mayTakeBackProcesses() bool { return s.mayTry() && s.target.Star
 // compareProcesses looks at the other processes after a refusal. It starts nothing, since most refusals have other causes.
 func (c *targetCheck) compareProcesses(ctx context.Context) difference {
 	r, bases := c.refused, c.Bed.URLs()
-	if r == nil || r.base == "" || r.servesTLS || r.wasLoading || !c.starts.mayTakeBackProcesses() {
+	if r == nil || len(bases) < 2 || r.base == "" || r.servesTLS || r.wasLoading || !c.starts.mayTakeBackProcesses() {
 		return ""
 	}
 	if slices.ContainsFunc(c.Bed.Replicas, hasEnded) && !r.lacksTable() {
 		return oneEnds
 	}
-	hasServed := r.afterSuccess && r.base == bases[0]
+	hasServed := r.afterSuccess && r.base == bases[0] && len(c.Target.Setup) == 0 // the setup now goes to the last process
 	allMayHang := errors.Is(r.err, context.DeadlineExceeded) && !r.afterSuccess
 	if hasServed || allMayHang || r.lacksTable() || r.inSetup || c.Target.Consumes() {
 		return ""

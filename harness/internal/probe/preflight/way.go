@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // chooseWay sends the request as the user gave it, and finds out how the next operation is made.
@@ -28,6 +29,7 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 	o := renew.Options{First: func(ctx context.Context, client *service.Client) (key string, a service.Answer, err error) {
 		first := targetCheck{Client: client, endpoint: c.endpoint, tableless: c.tableless}
 		key, a, refused = first.sendFresh(ctx, c.Bed.URLs()[0], false)
+		testbed.NotePidFiles(c.Bed)
 		c.tableless, c.reached = first.tableless, first.reached
 		if refused != nil && (refused.err != nil || refused.wasLoading) {
 			err = renew.ErrRefused // another key would not help

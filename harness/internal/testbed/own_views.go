@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
@@ -99,10 +100,16 @@ func ChooseViews(ctx context.Context, b *Testbed, request func() (worked bool)) 
 	return apart
 }
 
-func (b *Testbed) keepsApart() bool {
-	habits := b.viewHabits()
-	return b.view != nil && habits.apart.Load() && !habits.hasData.Load()
+// HasOwnViews reports whether ChooseViews has chosen them for a service.
+func HasOwnViews(t target.Target) bool {
+	habits := habit.Own[viewHabits](t)
+	return habits.apart.Load() && !habits.hasData.Load()
 }
+
+// GiveOwnViews repeats that choice of an earlier command.
+func GiveOwnViews(t target.Target) { habit.Own[viewHabits](t).apart.Store(true) }
+
+func (b *Testbed) keepsApart() bool { return b.view != nil && HasOwnViews(b.Target) }
 
 // MoveServers starts each further server again that has ended, or that lacks the view which was chosen.
 func MoveServers(ctx context.Context, b *Testbed) error {

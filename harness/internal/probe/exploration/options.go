@@ -66,6 +66,7 @@ type ExploreOptions struct {
 	proved    []string                      // see confirm.Findings.TakeAsProved
 	unused    bool                          // a borrowed testbed must be new
 	memory    bool                          // lines that use variables of all requests are steps; see hooks
+	ownViews  bool                          // the servers of a saved schedule had their own views of the files
 }
 
 const (
@@ -112,6 +113,9 @@ func (o ExploreOptions) WithDefaults() ExploreOptions {
 	}
 	if len(o.Together) > 0 {
 		o.Requests, o.Keys = len(o.Together), cmp.Or(o.Keys, DifferentKeys)
+	}
+	if o.ownViews {
+		testbed.GiveOwnViews(o.Target)
 	}
 	o.Deadline = cmp.Or(o.Deadline, longestSchedule)
 	o.OneProcess = o.OneProcess || o.Target.Start.Replicas == 1
@@ -194,6 +198,9 @@ func (o ExploreOptions) Setup() map[string]string {
 	if o.memory {
 		out["memory"] = "true"
 	}
+	if testbed.HasOwnViews(o.Target) {
+		out["views"] = "own"
+	}
 	return out
 }
 
@@ -206,5 +213,6 @@ func (o ExploreOptions) FromSetup(setup map[string]string) ExploreOptions {
 		o.Together = strings.Split(list, ",")
 	}
 	o.OneProcess, o.memory = setup["shared"] == "true" || setup["replicas"] == "1", setup["memory"] == "true"
+	o.ownViews = setup["views"] == "own"
 	return o
 }

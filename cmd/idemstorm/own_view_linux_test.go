@@ -36,7 +36,7 @@ if (env.SOCKET) {
 
 func TestAServerThatRunsOnceInAFolderGetsItsOwnViewUnlessRequestsNeedFiles(t *testing.T) {
 	t.Parallel()
-	const servers = 3 // of a shared testbed
+	const servers = 2 // of a shared testbed
 	for _, c := range []struct {
 		name, env string
 		ended     int // at most, unless it runs alone

@@ -197,6 +197,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 		result, err = x.Further(ctx, search, result)
 	}
 	out.DoubledBeforeJobs = exploration.DoubledBeforeJobs(x, result.Schedule)
+	out.DoubledByRequests = isDoubledByRequests(result.Schedule, turn.Known.Effects())
 	result = service.Redact(t.Target, result)
 	result.Command = t.again("idemstorm explore " + run.Quote(t.File) + flags)
 	if result.Schedule != nil {

@@ -12,6 +12,7 @@ type Outcome struct {
 	combined.Stage
 
 	DoubledBeforeJobs bool // the requests of its finding have doubled work before any job ran
+	DoubledByRequests bool // their own steps show that
 
 	Outside bool // the service uses a store that all testbeds would share
 

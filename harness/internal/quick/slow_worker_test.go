@@ -7,7 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,9 +18,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/memory"
 )
 
-// relayed leaves a parcel to the relay. It also lets that relay start, once the test allows it.
+// relayed leaves a parcel to the relay. It also leaves a file in the folder SIGNAL, which that relay counts.
 func (s *shop) relayed(w http.ResponseWriter, r *http.Request) {
-	_ = os.Rename(os.Getenv("SIGNAL")+".allowed", os.Getenv("SIGNAL"))
+	if dir := os.Getenv("SIGNAL"); dir != "" {
+		_, _ = os.MkdirTemp(dir, "")
+	}
 	placed := order{r.Header.Get("Idempotency-Key"), 5}
 	_, err := s.rows.Do(command(memory.Insert, "orders", placed.ID, placed), command(memory.Insert, "outbox", placed.ID, placed))
 	if err != nil {
@@ -27,10 +30,12 @@ func (s *shop) relayed(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// relayAfter is a worker that sends nothing until a file exists.
+// relayAfter is a worker that sends nothing until a folder has a number of files, as in "3 in /folder".
 func (s *shop) relayAfter(signal string) {
+	count, dir, _ := strings.Cut(signal, " in ")
+	needed, _ := strconv.Atoi(count)
 	for range time.Tick(20 * time.Millisecond) {
-		if _, err := os.Stat(signal); err != nil {
+		if files, _ := os.ReadDir(dir); len(files) < needed {
 			continue
 		}
 		var next order
@@ -45,11 +50,12 @@ func TestAJobThatTheCheckHasSeenIsFoundAlthoughItsWorkerStartsAfterTheSearch(t *
 	t.Parallel()
 	const lines = "version: 5\nstores: {ROWS: memory-rows}\nrequest: {path: /relayed, body: '{}'}\neffects_within: 100ms\n" +
 		"companions: [{name: relay, command: [%q], env: {RELAY_AFTER: %q}}]\n"
-	explore := func(signal string, afterCheck func(context.Context) calibration.Calibration) *calibration.Explored {
+	explore := func(requests int, check *calibration.Check) *calibration.Explored {
+		signal := t.TempDir()
 		var learned calibration.Calibration
-		series := exploration.Series{Pool: pool.One(nil), AfterCheck: afterCheck}
+		series := exploration.Series{Pool: pool.One(nil), Known: calibration.Calibration{Check: check}}
 		series.Learn = func(news calibration.Calibration) { learned = learned.With(news) }
-		shop := load(t, fmt.Sprintf(lines, os.Args[0], signal), fmt.Sprintf("SIGNAL: %q", signal))
+		shop := load(t, fmt.Sprintf(lines, os.Args[0], fmt.Sprint(requests, " in ", signal)), fmt.Sprintf("SIGNAL: %q", signal))
 		t.Cleanup(func() {
 			if err := series.Pool.Empty(context.Background()); err != nil {
 				t.Error(err)
@@ -58,15 +64,13 @@ func TestAJobThatTheCheckHasSeenIsFoundAlthoughItsWorkerStartsAfterTheSearch(t *
 		open(t, series.Join(exploration.ExploreOptions{Target: shop, Requests: 2}))
 		return learned.Explored
 	}
-	prompt := explore(t.TempDir(), func(context.Context) calibration.Calibration { return calibration.Calibration{} })
+	prompt := explore(0, nil)
 
-	signal := filepath.Join(t.TempDir(), "started")
-	slow := explore(signal, func(context.Context) calibration.Calibration { // the first search is over
-		if err := os.WriteFile(signal+".allowed", nil, 0o600); err != nil {
-			t.Error(err)
-		}
-		return calibration.Calibration{Check: &calibration.Check{Controls: prompt.Controls}}
-	})
+	const firstAfterSearch = 99 // of all requests
+	if missed := explore(firstAfterSearch, &calibration.Check{Meanings: prompt.Meanings}); len(missed.Stage.Jobs()) > 0 {
+		t.Fatal("the first search has found the relay, so it must start at a later request")
+	}
+	slow := explore(firstAfterSearch, &calibration.Check{Meanings: prompt.Meanings, Controls: prompt.Controls})
 	if jobs := slow.Stage.Jobs(); len(jobs) != 1 || !jobs[0].Works || !jobs[0].Polls {
 		t.Errorf("the jobs are %+v, want the relay", jobs)
 	}

@@ -114,8 +114,7 @@ func TestALauncherRunsAgainOnlyIfItsProgramMayNeedIt(t *testing.T) {
 func TestAViewWithAnOlderBuildRunsTheLauncher(t *testing.T) {
 	l := newLaunched(t, "cp s.js built.js; node built.js; :")
 	l.start(l.testbed(), 1, "/")
-	l.start(l.testbed(), 1, "/")
-	if l.use.Taken() {
+	if l.start(l.testbed(), 1, "/").SkipsLauncher() {
 		t.Error("the older build was started")
 	}
 }

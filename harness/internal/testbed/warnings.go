@@ -40,3 +40,6 @@ func warnAtOnce(ctx context.Context, line string) {
 		show(line)
 	}
 }
+
+// Warn is for the harness itself. It tells the user of something that has happened on a testbed.
+func Warn(ctx context.Context, line string) { warn(ctx, line) }

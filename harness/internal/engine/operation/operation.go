@@ -1,8 +1,9 @@
 // Package operation begins, ends and confirms the operations of all probes.
 //
 // A probe chooses what to send and what to break. A Runner calls the parts that decide the rest: reset gives an
-// operation its data, ratelimit and speed prepare the processes, wait finds the end of the work, and confirm says when
-// a finding counts. No part imports this package. run.go shows the sequence, and runner.go joins the parts.
+// operation its data, ratelimit and speed prepare the processes, keeper restarts them, wait finds the end of the work,
+// and confirm says when a finding counts. No part imports this package. run.go shows the sequence, and runner.go joins
+// the parts.
 package operation
 
 import (
@@ -12,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
@@ -61,6 +63,7 @@ type Runner interface {
 	Traits() Traits
 
 	Testbed() *testbed.Testbed
+	Keeper() *keeper.Keeper      // of its processes
 	Observer() *observe.Observer // nil before Observe
 	// Close ends the capture, and leaves the data as they are.
 	Close(context.Context) error

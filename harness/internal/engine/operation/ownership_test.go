@@ -24,6 +24,7 @@ var owned = []struct {
 	owners []string // packages or files, beside the package that declares a name
 }{
 	{"wait for work", []string{"tracker", awaitConsumers, "target.Target.Effects"}, []string{"wait", "rewinder"}},
+	{"kill or start a process", ofProcess, []string{"keeper", "exploration/crash_kill.go", "pool"}}, // a fault, and the opening of a testbed
 	{"open a window", []string{"observe.Open"}, []string{"operation", "jobs"}},
 	{"read or edit the stores", []string{"capture.Open", "capture.Recorder"}, []string{"observe", "reset", "bystander"}},
 	{"decide how jobs run", []string{"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.FindJobs"}, []string{"jobs"}},
@@ -41,6 +42,9 @@ var owned = []struct {
 // These have no direct use. Package wait calls them through interfaces, and both names are released.
 const runJobs, awaitConsumers = "explore.Stage.RunJobs", "testbed.Testbed.AwaitConsumers"
 
+// Package keeper calls these through an interface. All are released.
+var ofProcess = []string{"target.Replica.Start", "target.Replica.Stop", "target.Replica.Kill", "target.Replica.RestartExited", "process.Process.Kill"}
+
 func load(t *testing.T, folders ...string) []*packages.Package {
 	for i := range folders {
 		folders[i] = harness + folders[i] + "/..."
@@ -56,6 +60,9 @@ func load(t *testing.T, folders ...string) []*packages.Package {
 func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 	loaded := load(t, "internal/engine", "internal/probe", "bench")
 	seen, wrong := map[string]bool{runJobs: true, awaitConsumers: true}, map[string]string{}
+	for _, name := range ofProcess {
+		seen[name] = true
+	}
 	for _, p := range loaded {
 		for _, u := range usesIn(p) {
 			for _, rule := range owned {

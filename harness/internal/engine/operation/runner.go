@@ -6,6 +6,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
@@ -19,6 +20,7 @@ import (
 // runner implements Runner. Each part keeps its own state.
 type runner struct {
 	bed       *testbed.Testbed
+	keeper    *keeper.Keeper
 	window    window
 	data      *reset.Data
 	work      *wait.Work
@@ -36,9 +38,11 @@ type runner struct {
 func newRunner(bed *testbed.Testbed) *runner {
 	preloads := testbed.Preloads(bed)
 	r := &runner{bed: bed, speed: speed.New(preloads), sleepsFrom: preloads.Mark()}
+	r.keeper = keeper.New(keeper.OnTestbed(bed))
 	r.data = reset.New(bed, forReset{r})
+	r.data.Keeper = r.keeper
 	r.findings = confirm.New(forConfirm{r, &r.window})
-	r.work = wait.New(wait.OnTestbed(bed), &r.window, forWait{r.findings, r.data.Pins})
+	r.work = wait.New(wait.OnTestbed(bed, r.keeper), &r.window, forWait{r.findings, r.data.Pins})
 	r.rateLimit = ratelimit.New(forRateLimit{r})
 	r.jobs = jobs.New(bed, r.work, forJobs{r})
 	r.verifier = &Verifier{r: r}
@@ -83,10 +87,6 @@ type Options struct {
 	Reloaded bool
 	// Plain returns the usual request to a server, from 1, without a race or a fault. It is the control of a replay.
 	Plain func(server int) Operation
-	// Killed is told of each server, from 1, that was killed for a restart.
-	Killed func(server int)
-	// Revive starts the processes again that have exited by themselves.
-	Revive func(context.Context) error
 }
 
 func (r *runner) Configure(o Options) {
@@ -102,15 +102,10 @@ func (r *runner) Configure(o Options) {
 	if o.Plain != nil {
 		r.verifier.plain = o.Plain
 	}
-	if o.Killed != nil {
-		r.data.Killed = o.Killed
-	}
-	if o.Revive != nil {
-		r.verifier.revive = o.Revive
-	}
 }
 
 func (r *runner) Testbed() *testbed.Testbed       { return r.bed }
+func (r *runner) Keeper() *keeper.Keeper          { return r.keeper }
 func (r *runner) Gauge(server int) throttle.Gauge { return r.rateLimit.Gauge(server) }
 func (r *runner) Limited() error                  { return r.rateLimit.Limited() }
 

@@ -13,9 +13,8 @@ import (
 // Verifier shows that a plain operation still does its work. A process may remember what a rewind has taken back: it
 // answers "already paid" from its cache, and each later trial would pass without testing anything.
 type Verifier struct {
-	r      *runner
-	plain  func(server int) Operation
-	revive func(context.Context) error // may be nil
+	r     *runner
+	plain func(server int) Operation
 
 	startChecked bool
 	startWipes   error // says that a start of a server removes the work of a request
@@ -87,10 +86,8 @@ func (v *Verifier) verify(ctx context.Context, o Operation, tries int) (err erro
 	var sent Result
 	for try := range tries + 1 {
 		v.r.data.RestartNext(try == tries)
-		if v.revive != nil {
-			if err := v.revive(ctx); err != nil {
-				return err
-			}
+		if err := v.r.keeper.Revive(ctx); err != nil {
+			return err
 		}
 		sent, err = v.r.Run(ctx, o.As(WarmUp))
 		if err := v.r.Await(ctx, wait.Settled()); err != nil {

@@ -69,7 +69,7 @@ func Choose(ctx context.Context, ops operation.Runner, o Options) error {
 		defer e.ops.Observe(ctx, time.Now()).Close()
 		w, err := e.choose(ctx)
 		if err == nil {
-			_, err = bed.Replicas[0].RestartExited(ctx)
+			err = e.ops.Keeper().Revive(ctx, 1)
 		}
 		if err == nil {
 			w, err = e.ops.Choose(ctx, w)

@@ -45,7 +45,7 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 	if wanted != nil || ask == nil {
 		ask = askFresh
 	}
-	if _, o.err = e.bed.Replicas[0].RestartExited(ctx); o.err != nil { // it may have exited over the last request
+	if o.err = e.ops.Keeper().Revive(ctx, 1); o.err != nil { // it may have exited over the last request
 		return o
 	}
 	var key string

@@ -3,16 +3,16 @@ package reset
 import (
 	"context"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset/internal/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Data chooses the Strategy for one testbed.
 type Data struct {
-	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
-	Killed func(server int)
+	// Keeper replaces the processes where a way needs that.
+	Keeper *keeper.Keeper
 	// Pins replace the usual strategy while different requests are compared.
 	Pins *Pins
 
@@ -65,17 +65,11 @@ func (d *Data) RestartNext(restart bool) { d.restartNext = restart }
 
 // Restart starts some servers again, and leaves the data. The servers are numbered from 1.
 func (d *Data) Restart(ctx context.Context, servers ...int) error {
-	var replicas []*target.Replica
-	for _, n := range servers {
-		replicas = append(replicas, d.bed.Replicas[n-1])
-	}
-	return rewinder.Restart(ctx, d.bed, d.Killed, replicas...)
+	return rewinder.Restart(ctx, d.bed, d.Keeper, servers...)
 }
 
 func (d *Data) goBack(ctx context.Context, w renewal.Way) error {
-	of := rewinder.Of(d.bed) // it belongs to the testbed, and so outlives d
-	of.Killed = d.Killed
-	return of.Rewind(ctx, w)
+	return rewinder.Of(d.bed).Rewind(ctx, w, d.Keeper)
 }
 
 // Checkpoint saves the data before the first operation. Without this call, the first rewind saves them.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
@@ -61,6 +62,7 @@ type Client struct {
 type Operations interface {
 	Begin(ctx context.Context, prepare func(context.Context) error) error
 	NoteAnswer()
+	Keeper() *keeper.Keeper
 	Gauge(server int) throttle.Gauge
 	AwaitEvidence(ctx context.Context, missing func() bool)
 	NoteLate()
@@ -204,8 +206,7 @@ func (r *Client) ReviveFirst(ctx context.Context) error {
 	if err := Pause(ctx, Promptly); err != nil {
 		return err
 	}
-	_, err := r.Bed.Replicas[0].RestartExited(ctx)
-	return err
+	return r.operations.Keeper().Revive(ctx, 1)
 }
 
 // RateLimit is the error of a request that has waited for the rate limit in vain; nil if none has.

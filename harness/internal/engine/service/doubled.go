@@ -2,8 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
-	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -22,12 +20,18 @@ func (r *Client) ExplainExtraRows(ctx context.Context, e *target.Endpoint, key s
 	if err != nil || len(ids) <= each || len(spare) == 0 {
 		return false, err
 	}
-	for _, process := range spare {
-		if err := process.Stop(ctx); err != nil {
-			return false, err
-		}
-		defer func() { err = errors.Join(err, process.Start(ctx)) }()
+	err = r.operations.Keeper().Without(ctx, spare, func() (err error) {
+		doubled, err = r.executesOnce(ctx, e, source, each)
+		return err
+	})
+	if doubled {
+		r.Doubled = ids
 	}
+	return doubled, err
+}
+
+// executesOnce reports whether new requests leave the usual number of rows.
+func (r *Client) executesOnce(ctx context.Context, e *target.Endpoint, source string, each int) (bool, error) {
 	const requests = 2
 	for range requests {
 		user := r.Bed.Accounts.Users[0]
@@ -42,13 +46,22 @@ func (r *Client) ExplainExtraRows(ctx context.Context, e *target.Endpoint, key s
 			return false, err
 		}
 	}
-	r.Doubled = ids
 	return true, nil
 }
 
 // spareProcesses are all but the first process of the server and of each companion.
-func (r *Client) spareProcesses() []*target.Replica {
-	return slices.DeleteFunc(slices.Concat(r.Bed.Replicas, r.Bed.Companions), func(p *target.Replica) bool { return p.Number == 1 })
+func (r *Client) spareProcesses() (numbers []int) {
+	for _, server := range r.Bed.Replicas {
+		if server.Number > 1 {
+			numbers = append(numbers, server.Number)
+		}
+	}
+	for i, companion := range r.Bed.Companions {
+		if companion.Number > 1 {
+			numbers = append(numbers, -1-i)
+		}
+	}
+	return numbers
 }
 
 func ownersOfKey(e *target.Endpoint, key string) Owners {

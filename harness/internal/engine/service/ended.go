@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
@@ -42,4 +43,12 @@ func WithLastWords(ctx context.Context, bed *testbed.Testbed, err error) error {
 		return answers
 	})
 	return bed.Guard().Explain(err)
+}
+
+// Processes is "1 process" or "2 processes".
+func Processes(n int) string {
+	if n == 1 {
+		return "1 process"
+	}
+	return strconv.Itoa(n) + " processes"
 }

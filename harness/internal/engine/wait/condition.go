@@ -14,6 +14,8 @@ type Condition struct{ await func(context.Context, *Work) }
 
 // Await returns when a condition holds or has had its time. The only error is that of ctx.
 func (w *Work) Await(ctx context.Context, c Condition) error {
+	_, stop := w.service.Watch(ctx)
+	defer stop()
 	c.await(ctx, w)
 	return ctx.Err()
 }

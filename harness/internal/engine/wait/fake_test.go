@@ -23,6 +23,7 @@ type fake struct {
 	background Background
 	queueEnds  time.Duration // never: the job stays in its queue
 	writes     []time.Duration
+	givenUp    time.Duration // when its worker has exited too often; 0 if it stays up
 	confirming bool
 
 	began time.Time
@@ -39,17 +40,30 @@ func (f fake) timed(t *testing.T, waits func(context.Context, *Work)) (took time
 	return took
 }
 
-func (f *fake) Target() *target.Target    { return &f.file }
-func (f *fake) Background() Background    { return f.background }
-func (f *fake) Confirming() bool          { return f.confirming }
-func (*fake) Backlog(context.Context) int { return 0 }
-func (*fake) LeasesJobs() bool            { return true }
-func (*fake) CalledCompanions() int       { return 0 }
-func (*fake) HasConfirmedPlace() bool     { return false }
-func (*fake) Pinned() bool                { return false }
-func (*fake) Active() bool                { return true }
-func (*fake) ReadsInFull() bool           { return false }
-func (*fake) MarkStale()                  {}
+func (f *fake) Target() *target.Target { return &f.file }
+func (f *fake) Background() Background { return f.background }
+func (f *fake) Confirming() bool       { return f.confirming }
+func (*fake) LeasesJobs() bool         { return true }
+func (*fake) CalledCompanions() int    { return 0 }
+func (*fake) HasConfirmedPlace() bool  { return false }
+func (*fake) Pinned() bool             { return false }
+func (*fake) Active() bool             { return true }
+func (*fake) ReadsInFull() bool        { return false }
+func (*fake) MarkStale()               {}
+
+func (f *fake) Watch(ctx context.Context) (context.Context, func()) {
+	if f.givenUp == 0 {
+		return ctx, func() {}
+	}
+	return context.WithDeadline(ctx, f.began.Add(f.givenUp))
+}
+
+func (f *fake) Backlog(context.Context) int {
+	if f.givenUp == 0 {
+		return 0
+	}
+	return 1
+}
 
 func (f *fake) AwaitConsumers(ctx context.Context) (left int) {
 	if f.queueEnds == never {

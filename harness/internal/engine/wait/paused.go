@@ -64,6 +64,8 @@ func (w *pausedJobs) catchUp(ctx context.Context, _ time.Duration) {
 }
 
 func (w *pausedJobs) run(ctx context.Context, wait explore.Wait) explore.Work {
+	_, stop := w.service.Watch(ctx)
+	defer stop()
 	wait.Within = max(wait.Within, w.Profile().WorkWithin())
 	return w.stage.RunJobs(ctx, wait)
 }

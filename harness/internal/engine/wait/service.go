@@ -15,6 +15,8 @@ type Service interface {
 	tracker.Queues
 	Target() *target.Target
 	Background() Background
+	// Watch starts each worker again that exits before stop is called. working ends if one does not stay up.
+	Watch(context.Context) (working context.Context, stop func())
 	// CalledCompanions counts the companions that answer calls. The other companions are workers.
 	CalledCompanions() int
 	// LeasesJobs reports whether the job library gives the job of a dead worker to another worker.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -12,12 +13,15 @@ import (
 )
 
 // OnTestbed returns the Service that runs on a testbed.
-func OnTestbed(bed *testbed.Testbed) Service { return onTestbed{bed, bed} }
+func OnTestbed(bed *testbed.Testbed, k *keeper.Keeper) Service { return onTestbed{bed, bed, k} }
 
 type onTestbed struct {
 	tracker.Queues
-	bed *testbed.Testbed
+	bed    *testbed.Testbed
+	keeper *keeper.Keeper
 }
+
+func (s onTestbed) Watch(ctx context.Context) (context.Context, func()) { return s.keeper.Watch(ctx) }
 
 func (s onTestbed) Target() *target.Target { return &s.bed.Target }
 func (s onTestbed) CalledCompanions() int  { return service.CalledCompanions(s.bed) }

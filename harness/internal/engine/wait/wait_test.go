@@ -133,3 +133,14 @@ func TestTheStepsAfterAnAnswerEndBeforeTheNextOperation(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueueIsNotAwaitedOnceItsWorkerDoesNotStayUp(t *testing.T) {
+	took := fake{queueEnds: time.Minute, givenUp: time.Second}.timed(t, func(ctx context.Context, w *Work) {
+		if done, err := w.Wait(ctx, Control, Sent{}); err != nil || done.Unfinished != ErrQueued {
+			t.Errorf("the wait has ended with %v and %v", done.Unfinished, err)
+		}
+	})
+	if took > 2*time.Second {
+		t.Errorf("it took %v on the test's own clock", took)
+	}
+}

@@ -45,6 +45,8 @@ func (w *Work) Hold(s Stage) { w.held = &pausedJobs{Work: w, stage: s} }
 
 // Wait waits for the work of an operation whose attempts are over.
 func (w *Work) Wait(ctx context.Context, p Purpose, sent Sent) (Completion, error) {
+	_, stop := w.service.Watch(ctx)
+	defer stop()
 	return w.waiterFor(p, sent).Wait(ctx, p, sent)
 }
 
@@ -123,12 +125,28 @@ func (w *Work) locked(do func()) {
 // awaitFreely lets the jobs run by themselves, and waits for their queues and for the other signs of an end.
 func (w *Work) awaitFreely(ctx context.Context, end tracker.End) Completion {
 	w.resumeJobs()
-	end.Queues = w.service
+	working, stop := w.service.Watch(ctx)
+	defer stop()
+	end.Queues = attendedQueues{w.service, working}
 	seen, _ := end.Await(ctx) // the caller asks ctx
 	if seen.Queued > 0 {
 		return Completion{Unfinished: ErrQueued}
 	}
 	return Completion{}
+}
+
+// attendedQueues are awaited only as long as their workers stay up.
+type attendedQueues struct {
+	tracker.Queues
+	working context.Context
+}
+
+func (q attendedQueues) AwaitConsumers(ctx context.Context) (left int) {
+	left = q.Queues.AwaitConsumers(q.working)
+	if q.working.Err() != nil && ctx.Err() == nil { // a count that was cut short shows no job
+		return q.Backlog(ctx)
+	}
+	return left
 }
 
 // hasSent returns a function that reports whether the service has sent something since its last call.

@@ -10,13 +10,7 @@ import (
 
 // background is what an exploration knows of the work that the service does beside its requests.
 type background struct {
-	jobsTried   bool // their schedules were played
-	needsWarmUp bool // all connections have broken
-
-	postponed func(context.Context) error // see warmAfterFault; may be nil
-
-	unsubscribed bool  // a process has stopped consuming after a fault
-	brokerCuts   int64 // see lostBroker
+	jobsTried bool // their schedules were played
 }
 
 // findBackground is findJobs with the usual request.

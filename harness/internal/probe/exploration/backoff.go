@@ -1,10 +1,6 @@
 package exploration
 
-import (
-	"time"
-
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-)
+import "time"
 
 // The client of a broker may double its pause after each error, and never shorten it again, as KafkaJS does. Each crash
 // point would then wait for the faults of all earlier ones. A new process has the shortest pause.
@@ -20,7 +16,7 @@ func (b backoff) grows(start time.Duration) bool {
 	return b.before > 0 && b.last > start+time.Second/2 && 2*b.last > 3*b.before
 }
 
-// endBackoff lets reviveHung start a consumer again whose pauses grow. It does so only when all keys are judged. Call
+// endBackoff lets the keeper start a consumer again whose pauses grow. It does so only when all keys are judged. Call
 // the result when the next crash point begins.
 func (x *crashRun) endBackoff() (begins func()) {
 	b := &x.backoff
@@ -29,7 +25,7 @@ func (x *crashRun) endBackoff() (begins func()) {
 	}
 	judged := x.observer.Active() && x.parked == 0
 	if x.bed.Target.Consumes() && x.stage.ActingProcess() == nil && judged && b.grows(x.bed.StartTook()) {
-		x.hung = schedule.AddNew(x.hung, 0)
+		x.keeper.Suspect(1)
 	}
 	return func() { b.began = time.Now() }
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -191,14 +192,14 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []verdict.Crash, err error) {
 	for _, replica := range x.bed.Replicas {
 		if ending, ended := replica.ExitStatus(); ended && ending.ByItself {
-			crashes = append(crashes, service.NewCrash(replica, ending, 0))
+			crashes = append(crashes, keeper.NewCrash(replica, ending, 0))
 		}
 	}
 	if crashes == nil {
 		return nil, nil
 	}
 	x.crashes = append(x.crashes, crashes...)
-	return crashes, x.reconnect(ctx)
+	return crashes, x.keeper.HealAll(ctx)
 }
 
 // setupRequests holds the requests that were sent before a schedule, by their key. Schedules may be judged concurrently.

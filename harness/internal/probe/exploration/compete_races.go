@@ -57,7 +57,7 @@ func (r *trialRunner) RaceFor(ctx context.Context, t compete.Trial, shows func(c
 		if err == nil && shows(compete.Result{Played: true, Answers: end.Answers, Rows: c.undone}) {
 			raised = duty.Raced
 		}
-		return schedule.Outcome{}, errors.Join(err, x.restartExited(ctx))
+		return schedule.Outcome{}, errors.Join(err, x.keeper.Revive(ctx))
 	}
 	if len(x.noSteps()) == 0 {
 		o := x.fitted(r.search, s)

@@ -155,7 +155,7 @@ func (r *trialRunner) play(ctx context.Context, t compete.Trial, send func(*requ
 	}
 	played, err := c.endTrial(ctx)
 	played.Answers = answers
-	return played, errors.Join(err, r.x.restartExited(ctx)) // a made-up value may have ended a process
+	return played, errors.Join(err, r.x.keeper.Revive(ctx)) // a made-up value may have ended a process
 }
 
 // recoverFrom lets the stage go on after a rate limit, and after a server that a made-up value has left hanging.
@@ -168,7 +168,9 @@ func (r *trialRunner) recoverFrom(ctx context.Context, t compete.Trial, answers 
 		r.x.rateLimit.PassLimit()
 		r.x.limit.Renew()
 	case status == 0 && t.IsMadeUp() && !t.CheckRules, status >= http.StatusInternalServerError && t.RestartOnError:
-		r.x.needsWarmUp = t.RestartOnError
+		if t.RestartOnError {
+			r.x.keeper.Broke()
+		}
 		return r.x.replaceServers(ctx)
 	}
 	return nil

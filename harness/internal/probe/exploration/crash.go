@@ -104,10 +104,11 @@ type crashRun struct {
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
 func (x *crashRun) restartServers(ctx context.Context) error {
 	for _, server := range x.bed.Replicas {
-		if server.Running() {
-			if err := errors.Join(server.Kill(), server.Start(ctx)); err != nil {
-				return fmt.Errorf("start %s again: %w", server.Name(), err)
-			}
+		if !server.Running() {
+			continue
+		}
+		if err := x.keeper.Replace(ctx, server.Number); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -286,13 +287,14 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	} else {
 		result.SetDoubts(result.Doubts().Add(x.judge.Doubts()))
 	}
-	if x.restarts > 0 {
-		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
+	repaired := x.keeper.Record()
+	if repaired.Restarts > 0 {
+		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", repaired.Restarts))
 	}
-	if x.belowWatcher {
+	if repaired.BelowWatcher {
 		result.Assumed = append(result.Assumed, "a supervisor restarts the server. It crashed after a fault, and its watcher did not start it again")
 	}
-	if x.hasHung {
+	if repaired.Hung {
 		result.NotChecked = append(result.NotChecked, "why a server answered no more "+x.bed.Target.Words().Requests+" after several faults. "+
 			"Its pool may lose a connection at each fault. Later crash points used a new process")
 	}

@@ -76,9 +76,7 @@ func (x *crashRun) afterServiceTime(ctx context.Context, d time.Duration, f func
 	skipRestarts := explore.SkippingRestarts(x.stage, &due)
 	return time.AfterFunc(d, func() {
 		for service.Pause(ctx, time.Until(due)) == nil {
-			x.restarting.Lock() // waits for a restart that is under way
-			skipRestarts()
-			x.restarting.Unlock()
+			x.keeper.BetweenRestarts(skipRestarts)
 			if time.Now().After(due) && ctx.Err() == nil {
 				f()
 				return

@@ -91,7 +91,7 @@ func (x *crashRun) retryAfterSuccess(ctx context.Context, c explore.Case, plays 
 		x.judge.Note(invariant.Judgement{Open: []string{fmt.Sprintf(
 			"after a fault, a key had its success, and one more retry got no answer within %v. A lock may have stayed", answeredWithin)}})
 	}
-	if x.needsWarmUp || x.postponed != nil { // the request may have met a broken connection
+	if x.keeper.OwesWarmUp() { // the request may have met a broken connection
 		return x.askUntilFinal(ctx, c, plays, longEnough)
 	}
 	return plays

@@ -35,7 +35,7 @@ func (x *crashRun) killStore(d store.Driver) explore.Fault {
 			if err := errors.Join(x.judge.Close(ctx), killed.Restart(ctx)); err != nil {
 				return err
 			}
-			return x.reconnect(ctx)
+			return x.keeper.HealAll(ctx)
 		},
 	}
 }

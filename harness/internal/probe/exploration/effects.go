@@ -220,7 +220,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		if !slices.ContainsFunc(c.Differences, mayBeOfTimer) {
 			ended = operation.Result{} // the shortest rest will do
 		}
-		err := x.warmPostponed(ctx)
+		err := x.keeper.CatchUp(ctx)
 		if err == nil && x.crashing && c.Lacks() {
 			err = x.reviveDamaged(ctx)
 		}

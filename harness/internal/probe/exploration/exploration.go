@@ -157,7 +157,7 @@ func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explo
 type Exploration struct {
 	*system
 	sender
-	supervisor
+	damage
 	recorder
 	sideActors
 	comparison
@@ -188,7 +188,7 @@ func newExploration(o ExploreOptions) *Exploration {
 	s := &system{opts: o.WithDefaults(), started: time.Now()}
 	s.known.Add(o.known)
 	return &Exploration{
-		system: s, sender: sender{system: s, alike: true}, supervisor: supervisor{system: s},
+		system: s, sender: sender{system: s, alike: true},
 		recorder: recorder{system: s, testbed: testbeds.Add(1)},
 	}
 }
@@ -221,10 +221,8 @@ func (x *Exploration) leave(ctx context.Context) error {
 	if state != pool.Spoilt {
 		errs = append(errs, x.bed.ReleasePaths())
 	} else if x.bed != nil {
-		for _, replica := range x.bed.Replicas {
-			if x.opts.Target.Idle {
-				errs = append(errs, replica.Kill()) // it has nothing to finish
-			}
+		if x.opts.Target.Idle { // they have nothing to finish
+			errs = append(errs, x.keeper.Kill(x.keeper.Servers()...))
 		}
 		errs = append(errs, x.bed.StopReplicas(ctx))
 	}
@@ -279,8 +277,9 @@ func (x *Exploration) start(ctx context.Context) error {
 	x.ops.Expect(o.known.Waits)
 	x.findings.TakeAsProved(o.proved)
 	x.limit.Gauge = x.ops.Gauge
+	x.keeper.Serve(forKeeper{x}, forKeeper{x})
 	x.ops.Configure(operation.Options{
-		Contract: &x.contract, Killed: x.forget, Revive: x.restartExited,
+		Contract: &x.contract,
 		Reloaded: x.lease.Reloaded,
 		Plain:    func(server int) operation.Operation { return x.plain(x.clients[server-1], nil) },
 	})

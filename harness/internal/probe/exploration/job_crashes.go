@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
@@ -42,7 +41,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	}
 	result, err := x.stage.Crash(ctx, s, ofServer)
 	if err == nil && ctx.Err() == nil { // the next stage may take these processes
-		err = x.warmPostponed(ctx)
+		err = x.keeper.CatchUp(ctx)
 	}
 	if explore.CountDurable(result.Steps) > 1 { // otherwise no claim outlives its process
 		x.learn(calibration.Calibration{Recovered: x.recovered})
@@ -75,7 +74,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	default:
 		err = x.verifier.Verify(ctx)
 	}
-	if x.unsubscribed {
+	if x.keeper.Record().Unsubscribed {
 		result.Notes = append(result.Notes, "a process did not consume again after a fault, and was restarted")
 	}
 	if left := wait.UnfinishedError(""); errors.As(err, &left) {
@@ -138,57 +137,4 @@ func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.
 			return c, err
 		},
 	}, plan)
-}
-
-// struck is the process that a kill strikes: that of the job that fails, or else the first server.
-func (x *supervisor) struck() (*target.Replica, *explore.Process) {
-	p := x.stage.ActingProcess()
-	for _, process := range slices.Concat(x.bed.Replicas, x.bed.Companions) {
-		if p != nil && process.Name() == p.Name() {
-			return process, p
-		}
-	}
-	return x.bed.Replicas[0], x.gated[1]
-}
-
-func (x *supervisor) killStruck(context.Context) error {
-	process, gated := x.struck()
-	defer gated.Forget()
-	return process.Kill()
-}
-
-func (x *supervisor) pauseStruck() error {
-	process, _ := x.struck()
-	return process.Pause()
-}
-
-func (x *crashRun) restartStruck(ctx context.Context) error {
-	process, gated := x.struck()
-	began, start := time.Now(), process.Start
-	if x.stage.ActingProcess() == nil {
-		start = x.restartServer
-	}
-	if err := start(ctx); err != nil {
-		return err
-	}
-	switch {
-	case x.isConsumer(gated):
-		if err := x.awaitSubscriptions(ctx); err != nil {
-			return err
-		}
-	case slices.Contains(x.bed.Companions, process): // nothing else says that it is ready
-		gated.AwaitStep(ctx, began, answeredWithin)
-	}
-	return x.warmStruck(ctx, warmUps)
-}
-
-// restartServer starts the server that was killed. The first such start is checked for what it changes.
-func (x *crashRun) restartServer(ctx context.Context) error {
-	start := x.bed.Replicas[0].Start
-	if x.startChecked {
-		return start(ctx)
-	}
-	x.startChecked = true
-	x.startFailed = x.verifier.CheckStart(ctx, start)
-	return x.startFailed
 }

@@ -47,7 +47,7 @@ func (x ownQueues) Backlog(ctx context.Context) int {
 	n := x.bed.Backlog(ctx)
 	if n > 0 && x.crashing {
 		x.ForgetExited()
-		_ = x.restartExited(ctx) // the next crash point reports a process that does not start
+		_ = x.keeper.Revive(ctx) // the next crash point reports a process that does not start
 	}
 	return n
 }
@@ -144,35 +144,6 @@ func (x *system) processAt(number int) *target.Replica {
 	return x.bed.Replicas[number-1]
 }
 
-// awaitSubscriptions waits until the processes consume again after a fault. One that does not is started again.
-func (x *crashRun) awaitSubscriptions(ctx context.Context) error {
-	for _, s := range x.subscriptions {
-		replica := x.processAt(s.process)
-		back := func() bool {
-			waiting, cancel := context.WithTimeout(ctx, answeredWithin)
-			defer cancel()
-			return process.Poll(waiting, replica.Process().Exited(), s.isActive) == nil
-		}
-		if s.isActive() || back() || ctx.Err() != nil {
-			continue
-		}
-		if replica.Running() {
-			x.unsubscribed = true
-		} else {
-			x.restarts++
-		}
-		_ = replica.Process().Kill() // it may have ended
-		x.gated[s.process].Forget()
-		if err := replica.Start(ctx); err != nil {
-			return fmt.Errorf("start %s again, which no longer consumed %s: %w", replica.Name(), s.queue, err)
-		}
-		if !back() && ctx.Err() == nil {
-			return fmt.Errorf("%s was started again, and does not consume %s; see its log", replica.Name(), s.queue)
-		}
-	}
-	return ctx.Err()
-}
-
 // lostBroker reports whether a connection to a broker was cut since the last call. A process that only publishes
 // shows by nothing but a request that it has connected again.
 func (x *crashRun) lostBroker() bool {
@@ -185,9 +156,4 @@ func (x *crashRun) lostBroker() bool {
 		}
 	}
 	return len(x.subscriptions) > 0 && x.brokerCuts > before
-}
-
-// isConsumer reports whether a process takes the work of the service from a queue.
-func (x *crashRun) isConsumer(p *explore.Process) bool {
-	return slices.ContainsFunc(x.subscriptions, func(s subscription) bool { return x.gated[s.process] == p })
 }

@@ -96,7 +96,7 @@ func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case,
 			return plays
 		default: // another key tells a limit from a key that is in use
 			stops = false
-			if !x.ops.Traits().Exclusive && x.warmClients(ctx, []*explore.Client{x.retryClient()}, 1) != nil {
+			if !x.ops.Traits().Exclusive && x.keeper.Warm(ctx, warmUpOf(server, 1)) != nil {
 				return plays // the end of the trial has the error
 			}
 		}

@@ -33,7 +33,7 @@ func (x *crashRun) besideMessage(ctx context.Context) explore.Fault {
 			waiting, done := context.WithTimeout(ctx, takenWithin+3*x.known.Snapshot().Serving.RequestTook)
 			go func() { // Heal waits for it
 				defer done()
-				settled <- x.warmClients(ctx, []*explore.Client{x.client(0)}, 1)
+				settled <- x.keeper.Warm(ctx, warmUpOf(1, 1))
 			}()
 			<-waiting.Done()
 			return nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/journal"
@@ -73,9 +74,9 @@ const (
 	longestSchedule = 60 * time.Second        // no schedule holds a statement for longer
 	shortStaleAfter = 400 * time.Millisecond  // when claims go stale within a schedule; longer than the time between two steps
 	erasableUsers   = 2000                    // more than the schedules that a case has by default, because each of them erases a user
-	warmUps         = 3                       // successful requests to each server before the first schedule
+	warmUps         = keeper.UsualSuccesses   // successful requests to each server before the first schedule
 	listening       = 1200 * time.Millisecond // how long the servers get no request, to learn which statements they send without one
-	answeredWithin  = 10 * time.Second        // bound on a request that nothing holds
+	answeredWithin  = keeper.AnswersWithin    // bound on a request that nothing holds
 
 	crashStaleAfter = 300 * time.Millisecond // with crash points, claims are abandoned early, so that a retry soon succeeds
 	crashDeadline   = 2 * time.Second

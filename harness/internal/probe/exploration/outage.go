@@ -73,8 +73,8 @@ func (x *crashRun) outage(of *store.Named, links []*wire.Proxy) explore.Fault {
 		},
 		Heal: x.notingMessages(func(ctx context.Context) error {
 			end()
-			x.needsWarmUp = true
-			return x.restartExited(ctx)
+			x.keeper.Broke()
+			return x.keeper.Revive(ctx)
 		}),
 	}
 }

@@ -88,7 +88,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 	latest := healed.Add(max(x.judge.Recovery, x.judge.Patience))
 	return plays, &explore.Parked{Due: due, Latest: latest.Add(-longEnough), Resume: func(ctx context.Context) ([]explore.Play, schedule.Outcome, error) {
 		defer func() { x.parked-- }()
-		if err := x.restartExited(ctx); err != nil {
+		if err := x.keeper.Revive(ctx); err != nil {
 			return nil, schedule.Outcome{}, err
 		}
 		x.ops.Reopen(ctx, suspended)

@@ -208,12 +208,12 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 	x.noteUncomparedKeys()
 	x.record(entry{Testbed: x.testbed, Group: c.names})
 	x.combination, x.endpoint = c, c.endpoints[0]
-	return c.warmUp(ctx)
+	x.keeper.Broke() // these requests have opened no connection yet
+	return x.keeper.Ready(ctx)
 }
 
 // warmUp lets the servers open their connections, and prepare their statements.
 func (c *requestGroup) warmUp(ctx context.Context) error {
-	c.x.needsWarmUp = false
 	for range c.warmUps() {
 		if _, err := c.fresh(ctx); err != nil {
 			return err
@@ -313,8 +313,8 @@ func (c *requestGroup) makeReady(ctx context.Context) (err error) {
 	if err == nil {
 		err = c.renewLimits(ctx)
 	}
-	if err == nil && c.x.needsWarmUp {
-		err = c.warmUp(ctx)
+	if err == nil {
+		err = c.x.keeper.Ready(ctx)
 	}
 	return err
 }

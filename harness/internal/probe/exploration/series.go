@@ -131,7 +131,7 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 		x.lease.NoteFaults()
 	}
 	switch {
-	case x.lease == nil, !x.lease.Shared, x.spoilt, x.hasHung, ctx.Err() != nil:
+	case x.lease == nil, !x.lease.Shared, x.spoilt, x.keeper.Record().Hung, ctx.Err() != nil:
 		return pool.Spoilt
 	case x.crashing && !x.replaying && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
 		return pool.Spoilt

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
@@ -42,6 +43,7 @@ type system struct {
 	subscriptions []subscription // to the queues that the service feeds
 
 	// These come with ops.
+	keeper    *keeper.Keeper
 	jobs      *jobs.Control
 	pins      *reset.Pins
 	rateLimit *ratelimit.Limiter
@@ -54,6 +56,7 @@ type system struct {
 func (x *system) useTestbed(bed *testbed.Testbed) {
 	ops, parts := operation.NewWithParts(bed)
 	x.bed, x.ops, x.ready = bed, ops, time.Now()
+	x.keeper = ops.Keeper()
 	x.jobs, x.pins, x.rateLimit = parts.Jobs, parts.Pins, parts.RateLimit
 	x.speed, x.findings, x.verifier = parts.Speed, parts.Findings, parts.Verifier
 }

@@ -63,7 +63,7 @@ func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error
 	if err := x.renewLimits(ctx); err != nil {
 		return c, err
 	}
-	if err := x.warmIfNeeded(ctx); err != nil {
+	if err := x.keeper.Ready(ctx); err != nil {
 		return c, err
 	}
 	if err := x.checkStillExecutes(ctx); err != nil {

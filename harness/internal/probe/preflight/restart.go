@@ -120,8 +120,7 @@ func (r *restart) namesOperation(saved string) bool {
 }
 
 func (r *restart) restartServer(ctx context.Context) error {
-	server := r.Bed.Replicas[0]
-	return errors.Join(r.ops.Await(ctx, wait.Settled()), server.Kill(), server.Start(ctx))
+	return errors.Join(r.ops.Await(ctx, wait.Settled()), r.ops.Keeper().Replace(ctx, 1))
 }
 
 // attemptAfterSetup first renews a setup that a restart has ended, apart from some of its values.

@@ -170,15 +170,14 @@ func (r *run) checkQuota(ctx context.Context) {
 // afterTraffic is a fresh operation at the first server. The run may have stopped all processes. A full quota outlasts
 // their restart, unlike the damage that a fault has done to a worker.
 func (r *run) afterTraffic(restarts bool) operation.Operation {
-	return controls.Fresh(func(ctx context.Context, kind effect.Kind, _ int) (_ controls.Request, err error) {
-		for _, p := range slices.Concat(r.bed.Replicas[:1], r.bed.Companions) {
-			if restarts && p.Running() {
-				err = p.Kill()
-			}
-			if err == nil && !p.Running() {
-				err = p.Start(ctx)
-			}
-			if err != nil {
+	return controls.Fresh(func(ctx context.Context, kind effect.Kind, _ int) (controls.Request, error) {
+		k := r.ops.Keeper()
+		start := k.Start
+		if restarts {
+			start = k.Replace
+		}
+		for _, n := range append([]int{1}, k.Companions()...) {
+			if err := start(ctx, n); err != nil {
 				return controls.Request{}, err
 			}
 		}
@@ -198,15 +197,15 @@ func (r *run) checkStart(ctx context.Context, executions int) error {
 	if rows, known := r.observer.RowsOfWork(ctx); !known || rows >= executions {
 		return nil
 	}
-	server := r.bed.Replicas[0]
-	if !server.Running() && server.Start(ctx) != nil {
+	start := func(ctx context.Context) error { return r.ops.Keeper().Start(ctx, 1) }
+	if start(ctx) != nil {
 		return nil // the facts are judged as they are
 	}
 	_, _ = r.ops.Run(ctx, controls.Fresh(controls.WithClient(r.client), 0)) // only its rows matter
-	if err := server.Kill(); err != nil {
+	if err := r.ops.Keeper().Kill(1); err != nil {
 		return err
 	}
-	return r.observer.CheckStart(ctx, server.Start)
+	return r.observer.CheckStart(ctx, start)
 }
 
 // isConvicted reports whether the saved evidence shows a lost or a repeated execution.

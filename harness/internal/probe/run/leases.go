@@ -2,10 +2,7 @@ package run
 
 import (
 	"context"
-	"errors"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -29,18 +26,10 @@ func (r *run) endLeases(ctx context.Context, acked int) (ended bool, err error) 
 	if traffic.Done = acked; !r.mayWaitForLease(traffic) || len(r.observer.Leases(ctx)) == 0 {
 		return false, nil
 	}
-	for _, p := range all {
-		err = errors.Join(err, p.Kill())
-	}
-	if err != nil {
+	k := r.ops.Keeper()
+	if err := k.Kill(k.All()...); err != nil {
 		return false, err
 	}
 	r.observer.EndLeases(ctx, r.observer.Leases(ctx))
-	return true, r.observer.CheckStart(ctx, func(ctx context.Context) error {
-		var group errgroup.Group
-		for _, p := range all {
-			group.Go(func() error { return p.Start(ctx) })
-		}
-		return group.Wait()
-	})
+	return true, r.observer.CheckStart(ctx, func(ctx context.Context) error { return k.Start(ctx, k.All()...) })
 }

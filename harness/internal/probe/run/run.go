@@ -425,8 +425,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		h.Faults = len(r.Scenario.Faults)
 		holding = h
 	}
-	watched := slices.Concat(r.bed.Replicas, r.bed.Companions)
-	stopSupervisor := service.StartSupervisor(ctx, watched, zero)
+	stopSupervisor := r.ops.Keeper().Supervise(ctx, zero)
 	remote := r.Send != nil && holding == nil
 	if !remote { // workers do not tell when their phases start
 		timeline.Tie(r.Scenario.Workload.Starts())
@@ -470,7 +469,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	stopTimer()
 	stopWatch()
 	logs := stopIndex()
-	r.facts.Processes, r.facts.Crashes = len(watched), stopSupervisor()
+	r.facts.Processes, r.facts.Crashes = len(r.ops.Keeper().All()), stopSupervisor()
 	if ctx.Err() != nil {
 		why := "a signal"
 		if r.ops.Limited() != nil {

@@ -66,8 +66,9 @@ func control(s *pool.Session, m *meeting) error {
 
 // exited names the processes whose timers could not run to the end.
 func exited(s *pool.Session) (lines []string) {
+	restarted := s.Operations.Keeper().Record().Companions
 	for _, process := range slices.Concat(s.Replicas, s.Companions) {
-		if !process.Running() {
+		if !process.Running() || slices.Contains(restarted, process.Name()) {
 			lines = append(lines, process.Name()+" has exited while the test waited for timers; see its log")
 		}
 	}

@@ -4,15 +4,11 @@ package rewinder
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset/internal/checkpoint"
-	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
@@ -26,9 +22,6 @@ const (
 
 // Rewinder keeps the checkpoint of one testbed. One operation at a time may use it.
 type Rewinder struct {
-	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
-	Killed func(server int)
-
 	bed   *testbed.Testbed
 	point *checkpoint.Checkpoint // nil before the first operation
 	sent  map[int]int64          // by each server when a rewind had started it
@@ -78,7 +71,7 @@ func (r *Rewinder) Lacks() []string {
 }
 
 // Rewind goes back to the checkpoint; the first call takes it. The caller has awaited the jobs of the last operation.
-func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
+func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way, k *keeper.Keeper) error {
 	if r.point == nil {
 		return r.Keep(ctx)
 	}
@@ -87,65 +80,40 @@ func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
 	if !w.Restarts && r.point.Rewind(ctx) == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	used := slices.DeleteFunc(slices.Clone(r.bed.Replicas), r.isUnused)
-	err := r.restart(ctx, used, r.point.Rewind) // that also ends a transaction which has kept the data from going back
+	used := slices.DeleteFunc(k.Servers(), r.isUnused)
+	err := r.restart(ctx, k, used, r.point.Rewind) // that also ends a transaction which has kept the data from going back
 	for _, server := range used {
-		r.sent[server.Number] = testbed.SentBy(r.bed, server)
+		r.sent[server] = testbed.SentBy(r.bed, r.bed.Replicas[server-1])
 	}
 	return err
 }
 
 // isUnused reports whether a server has seen no data since a rewind has started it.
-func (r *Rewinder) isUnused(server *target.Replica) bool {
-	then, started := r.sent[server.Number]
+func (r *Rewinder) isUnused(number int) bool {
+	server := r.bed.Replicas[number-1]
+	then, started := r.sent[number]
 	return started && then > 0 && then == testbed.SentBy(r.bed, server) && server.Running() && !r.bed.Attached().HasFiles()
 }
 
-// Restart starts some servers again, and leaves the data. See Rewinder.Killed for killed.
-func Restart(ctx context.Context, bed *testbed.Testbed, killed func(server int), servers ...*target.Replica) error {
-	r := Rewinder{Killed: killed, bed: bed}
-	return r.restart(ctx, servers, func(context.Context) error { return nil })
+// Restart starts some servers again, and leaves the data.
+func Restart(ctx context.Context, bed *testbed.Testbed, k *keeper.Keeper, servers ...int) error {
+	r := Rewinder{bed: bed}
+	return r.restart(ctx, k, servers, func(context.Context) error { return nil })
 }
 
-func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanwhile func(context.Context) error) error {
-	for _, server := range servers {
-		if !server.IsChild() {
-			return errors.New("go back to the first state: the servers run in the caller's process, and cannot be restarted")
-		}
-		_ = server.Kill() // it may have ended
-		if r.Killed != nil {
-			r.Killed(server.Number)
-		}
+func (r *Rewinder) restart(ctx context.Context, k *keeper.Keeper, servers []int, meanwhile func(context.Context) error) error {
+	if slices.ContainsFunc(servers, func(n int) bool { return !r.bed.Replicas[n-1].IsChild() }) {
+		return errors.New("go back to the first state: the servers run in the caller's process, and cannot be restarted")
+	}
+	if err := k.Kill(servers...); err != nil {
+		return err
 	}
 	failed := meanwhile(ctx)
-	if err := startAll(ctx, servers); err != nil {
+	if err := k.Start(ctx, servers...); err != nil {
 		return errors.Join(failed, err)
 	}
 	r.awaitSilence(ctx, afterStart)
 	return failed
-}
-
-// startAll starts servers side by side. One that exits over that gets another start by itself.
-func startAll(ctx context.Context, servers []*target.Replica) error {
-	errs := make([]error, len(servers))
-	together := ctx
-	if len(servers) > 1 {
-		together = launch.BesideOthers(ctx)
-	}
-	var starting sync.WaitGroup
-	for i, server := range servers {
-		starting.Go(func() { errs[i] = server.Start(together) })
-	}
-	starting.Wait()
-	for i, server := range servers {
-		if len(servers) > 1 && errors.Is(errs[i], process.ErrExited) {
-			errs[i] = server.Start(ctx)
-		}
-		if errs[i] != nil {
-			return fmt.Errorf("start %s again: %w", server.Name(), errs[i])
-		}
-	}
-	return nil
 }
 
 // awaitSilence waits until the service has sent nothing for some time.

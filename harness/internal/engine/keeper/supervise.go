@@ -1,17 +1,15 @@
-package service
+package keeper
 
 import (
 	"context"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 const (
@@ -21,16 +19,20 @@ const (
 
 // supervisor finds processes that have ended by themselves, and restarts them as a supervisor in production does.
 type supervisor struct {
-	watched []*target.Replica
+	watched []Process
 	stopped bool // nothing is started any more
 	zero    time.Time
 	seen    []<-chan struct{} // of the starts that have crashed
 	crashes []verdict.Crash
 }
 
-// StartSupervisor watches the processes until stop is called, which returns their crashes.
-func StartSupervisor(ctx context.Context, watched []*target.Replica, zero time.Time) (stop func() []verdict.Crash) {
-	s := supervisor{watched: watched, zero: zero}
+// Supervise watches all processes during load until stop is called, which returns their crashes.
+func (k *Keeper) Supervise(ctx context.Context, zero time.Time) (stop func() []verdict.Crash) {
+	s := supervisor{zero: zero}
+	for _, n := range k.All() {
+		s.watched = append(s.watched, k.processes.At(n))
+	}
+	k.locked(func() { k.supervised = true })
 	starting := context.WithoutCancel(ctx) // a start is bounded, and a process that is killed later must run until the end
 	ctx, cancel := context.WithCancel(starting)
 	var wg sync.WaitGroup
@@ -51,6 +53,7 @@ func StartSupervisor(ctx context.Context, watched []*target.Replica, zero time.T
 		wg.Wait()
 		s.stopped = true
 		s.poll(starting)
+		k.locked(func() { k.supervised = false })
 		return s.crashes
 	}
 }
@@ -80,7 +83,8 @@ func (s *supervisor) poll(ctx context.Context) {
 	}
 }
 
-func NewCrash(replica *target.Replica, ending process.ExitStatus, at time.Duration) verdict.Crash {
+// NewCrash describes the end of a process, with the last lines of its log.
+func NewCrash(replica Process, ending process.ExitStatus, at time.Duration) verdict.Crash {
 	lines, _ := process.LastLines(replica.Log(), crashLines) // a log that cannot be read has none
 	crash := verdict.Crash{
 		Process: replica.Name(), AtNS: int64(at), Code: ending.Code, Signal: ending.Signal, Log: filepath.Base(replica.Log()), Lines: lines,
@@ -89,12 +93,4 @@ func NewCrash(replica *target.Replica, ending process.ExitStatus, at time.Durati
 		crash.LastError = strings.TrimSpace(lines[at])
 	}
 	return crash
-}
-
-// Processes is "1 process" or "2 processes".
-func Processes(n int) string {
-	if n == 1 {
-		return "1 process"
-	}
-	return strconv.Itoa(n) + " processes"
 }

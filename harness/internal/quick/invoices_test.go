@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store/memory"
@@ -29,6 +30,8 @@ const (
 	overwritesInvoice = "overwrites-invoice"  // two keys at once both get the invoice
 	comparesBytes     = "compares-bytes"      // a duplicate with other white space pays again
 	paysAfterTakeover = "pays-after-takeover" // a request that has lost its claim pays again
+	locksInMemory     = "locks-in-memory"     // only a mutex keeps two duplicates from both getting the claim
+	opensInMemory     = "opens-in-memory"     // only a list of open keys does, and a duplicate is told to wait
 )
 
 // invoices refunds each invoice once. The variables HANDLER and EFFECT say how.
@@ -36,6 +39,8 @@ type invoices struct {
 	rows            *memory.Client
 	handler, effect string
 	leases          leases
+	mutex           sync.Mutex
+	open            sync.Map // of keys
 }
 
 // payment is the row of a claim, and of the work that follows from it.
@@ -55,6 +60,16 @@ func (s *invoices) refund(r *http.Request, body []byte) (int, any, error) {
 	asked := payment{ID: rand.Text(), Key: r.Header.Get("Idempotency-Key"), Digest: fmt.Sprintf("%x", sha256.Sum256(body))}
 	if asked.Key == "" || json.Unmarshal(body, &asked) != nil {
 		return http.StatusBadRequest, "no key, or no JSON", nil
+	}
+	switch s.handler {
+	case locksInMemory:
+		s.mutex.Lock()
+		defer s.mutex.Unlock()
+	case opensInMemory:
+		if _, isOpen := s.open.LoadOrStore(asked.Key, true); isOpen {
+			return http.StatusConflict, "in progress", nil
+		}
+		defer s.open.Delete(asked.Key)
 	}
 	first, err := s.claim(r.PathValue("invoice"), asked)
 	switch {
@@ -81,7 +96,8 @@ func (s *invoices) claim(invoice string, asked payment) (first payment, err erro
 	key := command(memory.Insert, "keys", invoice+" "+asked.Key, asked)
 	state := command(memory.Insert, "invoices", invoice, map[string]string{"state": "refunded"})
 	var reply memory.Reply
-	if s.handler == overwritesClaim || s.handler == overwritesInvoice {
+	overwritesKey := s.handler == overwritesClaim || s.handler == locksInMemory || s.handler == opensInMemory
+	if overwritesKey || s.handler == overwritesInvoice {
 		reply, err = s.rows.Do(command(memory.Get, "invoices", invoice, nil))
 		if err != nil {
 			return first, err
@@ -89,7 +105,7 @@ func (s *invoices) claim(invoice string, asked payment) (first payment, err erro
 		if reply.Found == nil {
 			state.Verb = memory.Put
 		}
-		if s.handler == overwritesClaim {
+		if overwritesKey {
 			key.Verb = state.Verb
 		}
 	}

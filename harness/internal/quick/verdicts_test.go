@@ -72,6 +72,12 @@ var olderRows = []row{
 	{trustsClaim, byRow, newKey, []string{"crash-points"}, "acked-durable", 4},
 }
 
+// rowsInMemory guard the key inside one process, so only duplicates at two processes show their mistake.
+var rowsInMemory = []row{
+	{locksInMemory, byRow, newKey, []string{"explore"}, "at-most-once", target.Version},
+	{opensInMemory, byRow, newKey, []string{"explore"}, "at-most-once", target.Version},
+}
+
 // table lists the rows of some effects. A correct service has one row for all its stages.
 func table(effects ...string) (rows []row) {
 	for _, effect := range effects {
@@ -156,7 +162,7 @@ func (r row) run(t *testing.T) {
 // The tag live adds the other effects.
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	runTable(t, append(table(byRow), olderRows...))
+	runTable(t, slices.Concat(table(byRow), olderRows, rowsInMemory))
 }
 
 func runTable(t *testing.T, rows []row) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -46,7 +47,7 @@ func (k *Keeper) revive(ctx context.Context, n int, p Process) error {
 	}
 	if n < 0 && status.ByItself && !struck { // many workers exit over a fault on purpose
 		how := verdict.Crash{Code: status.Code, Signal: status.Signal}.ExitStatus()
-		k.processes.Tell(ctx, fmt.Sprintf("%s has ended by itself (%s), so the test starts it again. Its log is %s", p.Name(), how, p.Log()))
+		k.processes.Tell(ctx, fmt.Sprintf("%s has ended by itself (%s), so the test starts it again. See %s", p.Name(), how, filepath.Base(p.Log())))
 	}
 	began := time.Now()
 	err := p.Start(ctx)

@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"context"
+	"path/filepath"
 	"sync"
 )
 
@@ -44,7 +45,7 @@ func (k *Keeper) keepsUp(ctx context.Context, n int, stopped <-chan struct{}) bo
 		case !status.ByItself, p.HeldDown():
 			return true
 		case exits == mostExits:
-			k.processes.Tell(ctx, p.Name()+" ends again after each start, so the test does not wait for its jobs. Its log is "+p.Log())
+			k.processes.Tell(ctx, p.Name()+" ends again after each start, so the test does not wait for its jobs. See "+filepath.Base(p.Log()))
 			return false
 		}
 		// The end of the wait cuts no start short.

@@ -1,0 +1,12 @@
+CREATE TABLE members (id int PRIMARY KEY, name text NOT NULL, points int NOT NULL);
+CREATE TABLE seasons (member int NOT NULL, season int NOT NULL, cents int NOT NULL, PRIMARY KEY (member, season));
+CREATE TABLE invitations (token text PRIMARY KEY);
+CREATE TABLE loans (token text PRIMARY KEY, rackets int NOT NULL);
+CREATE TABLE handovers (token text PRIMARY KEY);
+CREATE TABLE racks (id int PRIMARY KEY, rackets int NOT NULL);
+CREATE TABLE dues (token text PRIMARY KEY, reminded boolean NOT NULL DEFAULT false);
+CREATE TABLE heard (id text PRIMARY KEY);
+CREATE TABLE visits (token text PRIMARY KEY);
+CREATE TABLE badges (id serial PRIMARY KEY, token text NOT NULL);
+INSERT INTO members VALUES (7, 'ann', 0);
+INSERT INTO racks VALUES (2, 900000);

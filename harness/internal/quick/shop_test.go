@@ -83,6 +83,7 @@ func runShop() {
 			_ = json.NewEncoder(w).Encode(answer)
 		})
 	}
+	http.HandleFunc("POST /purchases", startPoints(s).buy)
 	http.HandleFunc("POST /relayed", s.relayed)
 	http.HandleFunc("POST /events", s.answerFirst)
 	http.HandleFunc("POST /parcels", s.sendParcel)

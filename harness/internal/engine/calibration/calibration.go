@@ -100,6 +100,8 @@ type Work struct {
 	Delays   []string     // see duty.Execution
 	Timers   speed.Timers // of the project's own code, that still run after the controls
 
+	Scheduler bool // the project shows one
+
 	Generated delta.Generated // the values that differ between two runs of the request
 }
 
@@ -190,3 +192,15 @@ func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }
 
 // Timers are those that the project's own code has set; none before the controls.
 func (c Calibration) Timers() speed.Timers { return cmp.Or(c.Work, &Work{}).Timers }
+
+// TicksWithin is how long a watch for the next tick of a timer may take. It is 0 if no timer is known, or if the restart
+// before that watch would end the setup.
+func (c Calibration) TicksWithin() time.Duration {
+	switch {
+	case c.Work == nil, c.LosesSetup:
+		return 0
+	case c.Work.Scheduler:
+		return time.Minute
+	}
+	return c.Timers().FireWithin()
+}

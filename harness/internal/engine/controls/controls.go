@@ -42,6 +42,7 @@ type Learner struct {
 	confirmed   bool            // see Decides
 	hasty       bool            // the first controls are under way, which wait for no late work
 	orphaned    bool            // see noteFailedJob
+	watches     int             // see WatchTick
 }
 
 // New returns a learner for a runner that observes its testbed.

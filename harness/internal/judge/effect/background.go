@@ -141,7 +141,7 @@ func (m *Model) isBackground(a aspect) bool {
 // the key of the request. If one has an amount that no idle control had, its place is noted as unattributed.
 func (m *Model) ofTimers(into *measured, changes []Change) map[int]*rule {
 	if len(m.background) == 0 || into.Kind == Idle {
-		return nil
+		return map[int]*rule{}
 	}
 	ofRequest, unusual, found := map[string]bool{}, map[int][]Place{}, map[int]*rule{}
 	for i, c := range changes {

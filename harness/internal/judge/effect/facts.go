@@ -28,6 +28,7 @@ const (
 	Invalid    Kind = "invalid"    // the request without its values, which the service refuses
 	Prepared   Kind = "prepared"   // the setup of an operation, and then nothing
 	Handover   Kind = "handover"   // one request under a new key, while its jobs are paused; a second one has the updates of those jobs
+	Tick       Kind = "tick"       // one request at a server that was then killed, and nothing at the other processes since their start
 	Stopping   Kind = "stopping"   // nothing, and the service was told to stop
 	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
 	Tested     Kind = "tested"     // the traffic of a run, a schedule, or a crash point with its retries
@@ -120,6 +121,9 @@ type Facts struct {
 
 	// Reference are the controls of the check, if a later stage of its test has sent its own; see Model.groundOf.
 	Reference []Window `json:"reference,omitempty"`
+
+	// Ticks show what timers do that fire too seldom for an idle control.
+	Ticks []Window `json:"ticks,omitempty"`
 
 	// Deliveries stand in place of the fresh controls, if the requests are different deliveries of one operation.
 	Deliveries []Deliveries `json:"deliveries,omitempty"`

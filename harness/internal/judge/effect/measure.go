@@ -137,6 +137,9 @@ func (m *Model) measure(w *Window, changes []Change) *measured {
 		m.noteTable(c)
 	}
 	out.timers = m.ofTimers(out, changes)
+	for _, i := range m.ofTicks(w, changes) {
+		out.timers[i] = byTimer
+	}
 	reversed := m.reversals(w, changes)
 	for i, c := range changes {
 		if r := cmp.Or(out.timers[i], reversed[i], e.ruleForChange(c)); r != nil {

@@ -19,7 +19,8 @@ import (
 type Model struct {
 	facts Facts
 	*naming
-	jobs jobRecords
+	jobs  jobRecords
+	ticks []tick
 
 	idle, late, fresh, repetitions, refusals, keyless, others, serial []*measured
 	varied, noWork, invalid                                           []*measured    // the experiments
@@ -105,6 +106,7 @@ func Classify(f Facts) *Model {
 	m.learnSmallSteps()
 	m.learnTouches()
 	m.learnSliding()
+	m.learnTicks()
 	m.measureSingleRequests()
 	m.answerStores = inAll(m.fresh, (*measured).answerStores)
 	m.secrets = sync.OnceValue(m.findSecrets)

@@ -48,7 +48,7 @@ func (m *Model) CompareRun() Comparison {
 
 // Lacks reports whether traffic has so far made fewer rows or writes than its operations should.
 func (m *Model) Lacks(w Window) bool {
-	return slices.ContainsFunc(m.soFar(w), func(d Difference) bool {
+	return slices.ContainsFunc(m.SoFar(w), func(d Difference) bool {
 		return !d.More && (d.Class == Effect || d.Doubt != "" || d.Queue && d.Usual) // the last is a job that has not ended
 	})
 }
@@ -62,7 +62,7 @@ func (m *Model) HasOpenJobs(w Window) bool {
 			return true
 		}
 	}
-	all := m.soFar(w)
+	all := m.SoFar(w)
 	return slices.ContainsFunc(all, func(d Difference) bool {
 		lacksRows := func(e Difference) bool { return e.Table == d.Table && e.Column == "" && !e.More }
 		unmarked, unremoved := d.Column != "" && d.Usual && !d.More, d.Column == "" && d.More && m.drained[d.Table]
@@ -70,8 +70,8 @@ func (m *Model) HasOpenJobs(w Window) bool {
 	})
 }
 
-// soFar compares traffic whose work may still be under way.
-func (m *Model) soFar(w Window) []Difference {
+// SoFar compares traffic whose work may still be under way.
+func (m *Model) SoFar(w Window) []Difference {
 	c := comparer{Model: m}
 	if m.usable() {
 		c.compare(&w, func(a aspect) *mismatch {

@@ -213,6 +213,9 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 			return c.Lacks()
 		}))
 	}
+	if len(c.Differences) > 0 && x.watchesTick(ctx, *f.Changes) {
+		c = x.observer.Model().Compare(*f.Changes)
+	}
 	if slices.ContainsFunc(c.Differences, x.isNew) {
 		for _, d := range c.Differences {
 			x.examined = append(x.examined, d.Place)
@@ -235,6 +238,26 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		x.didAllWork = slices.ContainsFunc(plays, x.succeeded) && len(c.Differences) == 0
 	}
 	return c.Effects()
+}
+
+// watchesTick finds out whether a timer has fired during a trial. It reports whether it has had a reason to.
+func (x *Exploration) watchesTick(ctx context.Context, trial effect.Window) bool {
+	differences := func(m *effect.Model, w effect.Window) []effect.Difference { return m.Compare(w).Differences }
+	s := controls.Suspect{Window: trial, Differences: differences, Within: x.opts.known.TicksWithin()}
+	if !x.controls.MayBeTick(s) {
+		return false
+	}
+	err := x.awaitSpare()
+	if err == nil {
+		err = x.controls.WatchTick(ctx, s, x.plain(x.clients[0], nil), x.forget)
+	}
+	if err == nil {
+		err = x.warmAgain(ctx)
+	}
+	if err != nil && ctx.Err() == nil {
+		x.observer.Missing(err.Error())
+	}
+	return true
 }
 
 // mayBeOfTimer reports whether a longer rest could explain a difference. No timer takes a call back.

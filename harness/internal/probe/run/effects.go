@@ -134,6 +134,10 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		}
 	})
 	compared := r.observer.Model().CompareRun()
+	if compared.NeedsSerial {
+		r.explainByTick(ctx, traffic)
+		compared = r.observer.Model().CompareRun()
+	}
 	if !compared.NeedsSerial {
 		return nil
 	}

@@ -35,12 +35,12 @@ func TestARaceIsOfItsRequestsIfEachHasWrittenWhatIsDoubled(t *testing.T) {
 	} {
 		s := &schedule.Schedule{Outcome: schedule.Outcome{Violated: []schedule.Violation{{Harms: "doubled " + c.harm}}}}
 		for actor, ended := range []schedule.Ended{{}, c.second} {
-			ended.Step = schedule.Step{Actor: actor, Writes: true, Store: drivers.Sources()[effect.SQL].Steps}
+			ended.Step = schedule.Step{Actor: actor, Writes: true, Store: drivers.Sources()[effect.Postgres].Steps}
 			ended.Step.Footprint.Uses = []schedule.Use{{Of: "archives", As: schedule.Inserts}}
 			answer := schedule.Answer{Actor: actor, Status: []int{201, c.status}[actor]}
 			s.Steps = append(s.Steps, schedule.Taken{Ended: []schedule.Ended{ended}, Answers: []schedule.Answer{answer}})
 		}
-		effects := []duty.Effect{{Store: effect.SQL, Table: "archives"}, {Store: effect.SQL, Table: "parcels"}}
+		effects := []duty.Effect{{Store: effect.Postgres, Table: "archives"}, {Store: effect.Postgres, Table: "parcels"}}
 		if got := isDoubledByRequests(s, effects); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}

@@ -66,7 +66,7 @@ func TestAJobThatTheCheckHasSeenIsFoundAlthoughItsWorkerStartsAfterTheSearch(t *
 	}
 	prompt := explore(0, nil)
 
-	const firstAfterSearch = 99 // of all requests
+	const firstAfterSearch = 11 // of all requests
 	if missed := explore(firstAfterSearch, &calibration.Check{Meanings: prompt.Meanings}); len(missed.Stage.Jobs()) > 0 {
 		t.Fatal("the first search has found the relay, so it must start at a later request")
 	}

@@ -2,7 +2,6 @@ package controls
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -52,30 +51,22 @@ func (l *Learner) MayBeTick(s Suspect) bool {
 
 // hasBystanders reports whether there are processes that a request to the first server does not reach, not even as a job.
 func (l *Learner) hasBystanders() bool {
-	all := l.processes()
+	all := slices.Concat(l.bed.Replicas, l.bed.Companions)
 	isForeign := func(p *target.Replica) bool { return !p.IsChild() }
 	reached := l.bed.Target.Consumes() || l.bed.FeedsItself() || service.CalledCompanions(l.bed) > 0
 	return len(all) > 1 && !reached && !slices.ContainsFunc(all, isForeign)
 }
 
-func (l *Learner) processes() []*target.Replica {
-	return slices.Concat(l.bed.Replicas, l.bed.Companions)
-}
-
 // WatchTick starts all processes anew, sends the first server a plain operation, and kills that server. So no late write
 // of a request can follow, and what the others commit is the work of their timers. That joins the facts if it explains
-// the suspect. killed is told of each server, from 1.
-func (l *Learner) WatchTick(ctx context.Context, s Suspect, plain operation.Operation, killed func(server int)) error {
-	kill := func(p *target.Replica) {
-		_ = p.Kill() // it may have ended
-		if slices.Contains(l.bed.Replicas, p) {
-			killed(p.Number)
-		}
+// the suspect.
+func (l *Learner) WatchTick(ctx context.Context, s Suspect, plain operation.Operation) error {
+	k := l.ops.Keeper()
+	if err := k.Kill(k.All()...); err != nil {
+		return err
 	}
-	for _, p := range l.processes() {
-		kill(p)
-	}
-	if err := l.observer.CheckStart(ctx, l.startExited); err != nil {
+	start := func(ctx context.Context) error { return k.Start(ctx, k.All()...) }
+	if err := l.observer.CheckStart(ctx, start); err != nil {
 		return err
 	}
 	if err := service.Pause(ctx, wait.Tick); err != nil { // the work of a start is no tick
@@ -85,20 +76,14 @@ func (l *Learner) WatchTick(ctx context.Context, s Suspect, plain operation.Oper
 	if err != nil {
 		return err
 	}
-	kill(l.bed.Replicas[0])
+	if err := k.Kill(1); err != nil {
+		return err
+	}
 	l.watches++
 	if !ended.Executed || !l.awaitTick(ctx, s, ended.Window) {
 		l.watches = mostWatches
 	}
-	return l.startExited(ctx)
-}
-
-func (l *Learner) startExited(ctx context.Context) (err error) {
-	for _, p := range l.processes() {
-		_, failed := p.RestartExited(ctx)
-		err = errors.Join(err, failed)
-	}
-	return err
+	return k.Start(ctx, 1)
 }
 
 // awaitTick follows the window of the plain operation. It reports whether a tick has explained the suspect.

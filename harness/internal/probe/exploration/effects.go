@@ -247,13 +247,8 @@ func (x *Exploration) watchesTick(ctx context.Context, trial effect.Window) bool
 	if !x.controls.MayBeTick(s) {
 		return false
 	}
-	err := x.awaitSpare()
-	if err == nil {
-		err = x.controls.WatchTick(ctx, s, x.plain(x.clients[0], nil), x.forget)
-	}
-	if err == nil {
-		err = x.warmAgain(ctx)
-	}
+	err := x.controls.WatchTick(ctx, s, x.plain(x.clients[0], nil))
+	x.keeper.Broke() // all connections are new
 	if err != nil && ctx.Err() == nil {
 		x.observer.Missing(err.Error())
 	}

@@ -18,7 +18,7 @@ func (r *run) explainByTick(ctx context.Context, traffic effect.Window) {
 	}
 	r.Progress.Phase("waiting for the timers of the service", 0)
 	defer r.Progress.Done()
-	err := r.controls.WatchTick(ctx, s, r.afterTraffic(false), func(int) {})
+	err := r.controls.WatchTick(ctx, s, r.afterTraffic(false))
 	if err != nil && ctx.Err() == nil {
 		r.observer.Missing(err.Error())
 	}

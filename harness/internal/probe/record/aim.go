@@ -13,12 +13,14 @@ import (
 )
 
 // Aim lists the ways to send a request at the resource of another one, from the state of that one: with its ids, and with
-// each of the credentials that were in use then. It returns nil if nothing can bring the two to one row.
+// the credentials that were in use then. It returns nil if nothing can bring the work of the two to one row.
 func (k *Kept) Aim(at *Kept) (ways []Request) {
 	aimed, shares, sameRow := k.Request, false, false
+	isNamed := false // the request says which row it means
 	for _, table := range slices.Sorted(maps.Keys(k.oldRows())) {
 		own, theirs := k.oldRows()[table], at.oldRows()[table]
 		if shares = shares || len(theirs) > 0; len(theirs) > 0 {
+			isNamed = isNamed || len(k.fieldsWithID(own[0])) > 0
 			aimed = aimed.replacing(own[0], theirs[0])
 			sameRow = sameRow || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(theirs, id) })
 		}
@@ -29,6 +31,7 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 		for i := 1; i < min(len(own), len(theirs)) && (own[i] == theirs[i] || isParameter(own[i]) && isParameter(theirs[i])); i++ {
 			if isParameter(own[i]) {
 				aimed.Path, shares, sameRow = replaceSegment(aimed.Path, i, others[i]), true, true
+				isNamed = true
 			}
 		}
 	}
@@ -46,7 +49,11 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 		}
 		return []Request{aimed}
 	}
-	for _, credentials := range slices.Concat(at.Senders, []http.Header{k.credentials()}) {
+	senders := at.Senders
+	if !isNamed && aimed.asksSame(k.Request) { // only the user of the other request can lead it to that row
+		senders = senders[:min(len(senders), 1)]
+	}
+	for _, credentials := range slices.Concat(senders, []http.Header{k.credentials()}) {
 		ways = append(ways, aimed.sentWith(credentials))
 	}
 	return ways
@@ -58,16 +65,28 @@ func routePath(route string) string { return route[strings.Index(route, " ")+1:]
 
 func isParameter(segment string) bool { return strings.HasPrefix(segment, "{") }
 
-// oldRows has the ids of the rows that a request has updated or deleted, by table.
+// oldRows has the ids of the rows that the work of a request has updated or deleted, by table.
 func (k *Kept) oldRows() map[string][]string {
 	rows := map[string][]string{}
 	for _, c := range k.Changes {
-		if c.Old != nil && !c.Expires {
+		if c.Old != nil && !c.Expires && !slices.Contains(k.visited, rowOf(c)) {
 			rows[c.TableName()] = append(rows[c.TableName()], idOf(c))
 		}
 	}
 	return rows
 }
+
+// visitedRows are those of which some changes have only moved times to the present, such as that of the last visit.
+func visitedRows(changes []effect.Change) (rows [][2]string) {
+	for _, c := range changes {
+		if notesTime(c) {
+			rows = append(rows, rowOf(c))
+		}
+	}
+	return rows
+}
+
+func rowOf(c effect.Change) [2]string { return [2]string{c.TableName(), c.Row} }
 
 func idOf(c effect.Change) string {
 	if id := delta.Read([]byte(c.Row)); id.IsText() {
@@ -76,15 +95,23 @@ func idOf(c effect.Change) string {
 	return c.Row
 }
 
-// replacing returns the request with another id in its path, and in the fields of its body that name a row.
+// replacing returns the request with another id in place of an old one.
 func (r Request) replacing(old, id string) Request {
-	for _, f := range r.fields(request.Path, request.Body) {
-		isID := f.In == request.Path || namesRow.MatchString(f.Name) || len(old) >= shortestValue
-		if isID && f.Value == old && old != "" {
-			r = r.with(f, id)
-		}
+	for _, f := range r.fieldsWithID(old) {
+		r = r.with(f, id)
 	}
 	return r
+}
+
+// fieldsWithID looks in the path, and in the fields of the body that name a row.
+func (r Request) fieldsWithID(id string) (fields []request.Field) {
+	for _, f := range r.fields(request.Path, request.Body) {
+		isID := f.In == request.Path || namesRow.MatchString(f.Name) || len(id) >= shortestValue
+		if isID && f.Value == id && id != "" {
+			fields = append(fields, f)
+		}
+	}
+	return fields
 }
 
 func replaceSegment(path string, n int, value string) string {

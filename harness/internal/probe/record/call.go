@@ -134,6 +134,7 @@ func (r *recorder) noteSuccess(c *call, k *Kept, a answer) {
 	}
 	c.clicked.work, k.OnlySession = workOf(k.Changes), r.upkeep.onlySession(k.Changes)
 	k.Changes = r.upkeep.work(k.Changes)
+	k.visited = visitedRows(k.Changes)
 	k.did = behaviourOf(k, c.asked.intent, r.stores.statements())
 	k.traits = traitsOf(k)
 	if c.of.taken.hidesRetry() { // it may be kept, and is a rival all the same

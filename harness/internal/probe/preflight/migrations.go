@@ -19,8 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// This file tries the migrations of a project. They run only after the service has failed without them, because many
-// services create their tables themselves.
+// This file tries the migrations of a project, after the service has failed without its tables.
 
 func (r *refusal) lacksTable() bool {
 	return r != nil && !r.afterSuccess && NamesMissingTable(r.allWords())

@@ -29,13 +29,14 @@ func (r *refusal) seeds() []project.Seed {
 	return seedsOf(r.target)
 }
 
-func loadSeed(r *refusal) []Repair { return seedRepairs(r.target, r.seeds(), "The request") }
+func loadSeed(r *refusal) []Repair { return seedRepairs(r.target, r.seeds(), "The request needs") }
 
-// seedRepairs has one for each seed that may run. An SQL file runs only in the test's database.
-func seedRepairs(t target.Target, seeds []project.Seed, who string) []Repair {
+// seedRepairs has one for each seed that may run. An SQL file runs only in the test's database. why begins their
+// sentence.
+func seedRepairs(t target.Target, seeds []project.Seed, why string) []Repair {
 	var commands, files []Repair
 	repair := func(source, value string) Repair {
-		r := addLine(who+" needs the rows of "+source+".", "reset", value)
+		r := addLine(why+" the rows of "+source+".", "reset", value)
 		r.proof = doesTheSame
 		return r
 	}
@@ -58,7 +59,7 @@ func (s *Setup) findSeed() {
 	if !base.Target.Records() || len(base.Target.Data) > 0 {
 		return
 	}
-	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recording") {
+	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recording needs") {
 		if s.Reached.Progress == Served || s.Reached.Progress == NotStarted {
 			return
 		}

@@ -60,6 +60,10 @@ type Setup struct {
 // which is the proof of the next step, and comes back here if that fails.
 func (s *Setup) Run(ctx context.Context) error {
 	s.tried = map[string]Reached{}
+	return s.applyRemedies(ctx)
+}
+
+func (s *Setup) applyRemedies(ctx context.Context) error {
 	lastTurn := map[int]Reached{}
 	for n := 0; n < len(remedies) && len(s.Best.Repairs) < mostSetupRepairs && s.err == nil && ctx.Err() == nil; n++ {
 		then, hadTurn := lastTurn[n]

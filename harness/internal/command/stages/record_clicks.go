@@ -37,7 +37,7 @@ func (t *Test) recordClicks(ctx context.Context, names record.Names) (record.Rec
 		player.Pauses = true
 		return player
 	}
-	again, _, err := t.recordOn(ctx, t.o.Target, names, filepath.Join(t.o.Out, recordLog))
+	again, _, err := t.recordOn(ctx, t.o.Target, names, filepath.Join(t.o.Out, recordLog), nil)
 	if err != nil || again.Stale != "" && len(again.Kept) <= len(heard.Kept) {
 		return heard, ctx.Err() // it names the routes that it lacks
 	}

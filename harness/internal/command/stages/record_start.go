@@ -35,36 +35,51 @@ func (t *Test) setUpAndRecord(ctx context.Context, names record.Names) (heard re
 	return heard, failed
 }
 
-// recordBest begins with the target file as it is, because many suites create their tables. It writes the repairs.
+// recordBest looks for the set-up whose recording gets furthest. It writes the repairs, and gives the testbed of that
+// recording to the pool.
 func (t *Test) recordBest(ctx context.Context, names record.Names) (record.Recording, error) {
-	recordings := map[string]record.Recording{} // by the folder of their logs
-	recordInto := func(dir string, of target.Target) (reached preflight.Reached) {
-		recordings[dir], reached, _ = t.recordOn(ctx, of, names, filepath.Join(dir, filepath.Base(recordLog))) // reached has the error
-		reached.Logs = dir
-		return reached
-	}
 	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
-	setup := preflight.Setup{Best: preflight.AsWritten(t.o.Target), Reached: recordInto(logs, t.o.Target)}
+	setup := preflight.Setup{Best: preflight.AsWritten(t.o.Target)}
+	recordings := map[string]record.Recording{} // by the folder of their logs
+	var open openRecordings
 	setup.Migrate = func(c preflight.Candidate) preflight.Tables {
 		ctx, cancel := context.WithDeadline(ctx, t.deadline())
 		defer cancel()
 		return preflight.TablesOf(ctx, t.postgres, c.Target, t.o.Out)
 	}
 	setup.Try = func(c preflight.Candidate) preflight.Reached {
-		dir, err := preflight.NewLogFolder(t.o.Out)
-		if err != nil || ctx.Err() != nil {
-			return preflight.Unopened(cmp.Or(err, ctx.Err()))
+		stays := setup.Reached.Logs
+		if reachesOutside(c.Target) { // two testbeds would meet there
+			stays = ""
 		}
-		lastLine := process.LastLineOf(filepath.Join(dir, filepath.Base(recordLog)))
-		defer process.Wait{For: "a further recording of the set-up", LastLine: lastLine}.Begin(ctx)()
-		return recordInto(dir, c.Target)
+		err := cmp.Or(ctx.Err(), open.closeOthers(ctx, stays))
+		dir := logs
+		if _, isTaken := recordings[logs]; err == nil && (isTaken || c.Repairs != nil) {
+			dir, err = preflight.NewLogFolder(t.o.Out)
+		}
+		if err != nil {
+			return preflight.Unopened(err)
+		}
+		log := filepath.Join(dir, filepath.Base(recordLog))
+		if len(recordings) > 0 {
+			defer process.Wait{For: "a further recording of the set-up", LastLine: process.LastLineOf(log)}.Begin(ctx)()
+		}
+		heard, reached, _ := t.recordOn(ctx, c.Target, names, log, &open) // reached has the error
+		recordings[dir] = heard
+		reached.Logs = dir
+		reached.Err = c.Target.Redactor().Error(reached.Err)
+		return reached
 	}
-	err := setup.Run(ctx)
+	err := t.runSetup(ctx, &setup)
 	best := setup.Reached
 	heard := recordings[best.Logs]
+	err = errors.Join(err, open.closeOthers(ctx, best.Logs))
 	if best.Logs != logs && best.Err == nil { // an error names its own folder
-		_, notKept := preflight.KeepLogs(t.o.Target, logs, t.o.Out)
-		err = errors.Join(err, notKept, moveLogs(best.Logs, logs))
+		if _, isTaken := recordings[logs]; isTaken {
+			_, notKept := preflight.KeepLogs(t.o.Target, logs, t.o.Out)
+			err = errors.Join(err, notKept)
+		}
+		err = errors.Join(err, os.MkdirAll(logs, 0o755), moveLogs(best.Logs, logs))
 		setup.Reached.Logs = logs
 	}
 	t.failure.Store(nil)
@@ -78,7 +93,21 @@ func (t *Test) recordBest(ctx context.Context, names record.Names) (record.Recor
 	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		t.o.Target.Redactor().Learn(k.Header)
 	}
-	return heard, cmp.Or(err, setup.Best.Target.Redactor().Error(best.Err), ctx.Err())
+	err = errors.Join(err, t.handOn(ctx, &open, heard))
+	return heard, cmp.Or(err, best.Err, ctx.Err())
+}
+
+// runSetup begins with the migration and the seed of the project, unless they may be of no use. Nobody should have to
+// click on a guess.
+func (t *Test) runSetup(ctx context.Context, setup *preflight.Setup) error {
+	of := t.o.Target
+	if of.Listen || record.MayMakeTables(of) {
+		setup.Reached = setup.Try(setup.Best)
+		return setup.Run(ctx)
+	}
+	ctx, cancel := context.WithDeadline(ctx, t.deadline())
+	defer cancel()
+	return setup.RunFromGuess(ctx)
 }
 
 // endAtRefusedLogin ends a start whose service was refused at a database that the target file does not name yet. Such
@@ -120,7 +149,7 @@ func reachedBy(ctx context.Context, from record.Source, heard record.Recording, 
 		Usable: len(heard.Kept) > 0 && !heard.Failed, NoGuesses: len(heard.Kept) > 0 && reachesOutside(bed.Target),
 	}
 	ofCommand, _ := os.ReadFile(log) // what cannot be read names no table
-	ofServer, _ := os.ReadFile(target.LogPath(filepath.Dir(log), 1))
+	ofServer, _ := os.ReadFile(bed.Replicas[0].Log())
 	logged := string(ofServer) + string(ofCommand)
 	lacksTables := tableless && !r.UsesFile && len(heard.Kept) == 0 || preflight.NamesMissingTable(logged)
 	r.Missing = preflight.MissingTable(logged)

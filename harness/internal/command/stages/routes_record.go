@@ -17,14 +17,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // This file gets the routes of a test from a recording.
@@ -164,12 +162,12 @@ func documented(t target.Target) (names record.Names, err error) {
 	return names, nil
 }
 
-// recordOn records once, with the output of the source in path.
+// recordOn records once, with the output of the source in path. open takes its testbed, and may be nil.
 func (t *Test) recordOn(
-	ctx context.Context, of target.Target, names record.Names, path string,
+	ctx context.Context, of target.Target, names record.Names, path string, open *openRecordings,
 ) (heard record.Recording, reached preflight.Reached, failed error) {
 	from := t.sources()
-	failed = t.forSource(ctx, from, of, path, func(ctx context.Context, bed *testbed.Testbed, log *os.File) (err error) {
+	failed = t.withRecording(ctx, from, of, path, open, func(ctx context.Context, bed *testbed.Testbed, log *os.File) (err error) {
 		heard, err = record.Run(ctx, bed, from, names, log)
 		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 			of.Redactor().Learn(k.Header)
@@ -189,8 +187,15 @@ func (t *Test) recordOn(
 // recordFunc records on a testbed, with a log.
 type recordFunc func(context.Context, *testbed.Testbed, *os.File) error
 
-// forSource is withTestbed within the time of the test, in which that of a person does not count.
-func (t *Test) forSource(ctx context.Context, from record.Source, of target.Target, path string, run recordFunc) (err error) {
+// forSource is withRecording for a testbed that closes afterwards.
+func (t *Test) forSource(ctx context.Context, from record.Source, of target.Target, path string, run recordFunc) error {
+	return t.withRecording(ctx, from, of, path, nil, run)
+}
+
+// withRecording is withTestbed within the time of the test, in which that of a person does not count.
+func (t *Test) withRecording(
+	ctx context.Context, from record.Source, of target.Target, path string, open *openRecordings, run recordFunc,
+) (err error) {
 	if _, isPerson := from.(*record.Person); isPerson {
 		t.offTheClock(func() { err = t.withPrivateLogs(ctx, of, path, run) })
 		return err
@@ -200,7 +205,7 @@ func (t *Test) forSource(ctx context.Context, from record.Source, of target.Targ
 	if of.Listen {
 		return t.withPrivateLogs(ctx, of, path, run)
 	}
-	return t.withTestbed(ctx, of, path, run)
+	return t.withTestbed(ctx, of, path, open, run)
 }
 
 // withPrivateLogs is withTestbed for a service that may log what a person has typed. The logs reach path only at the
@@ -211,14 +216,15 @@ func (t *Test) withPrivateLogs(ctx context.Context, of target.Target, path strin
 		return err
 	}
 	dir := filepath.Dir(path)
-	err = t.withTestbed(ctx, of, filepath.Join(private.Path, filepath.Base(path)), run)
+	err = t.withTestbed(ctx, of, filepath.Join(private.Path, filepath.Base(path)), nil, run)
 	err = redact.Reword(err, strings.NewReplacer(private.Path, dir).Replace)
 	return errors.Join(err, os.MkdirAll(dir, 0o755), redact.CopyLogs(of.Redactor(), private.Path, dir), private.Remove())
 }
 
-// withTestbed opens a testbed for one recording, and a log at path.
-func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, run recordFunc) (failed error) {
-	settled, err := of.With(scenarios.Scenario{}.Subject, "")
+// withTestbed opens a testbed for one recording, and a log at path. open takes that testbed if the routes can use it, and
+// may be nil.
+func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, open *openRecordings, run recordFunc) (failed error) {
+	o, err := t.recordingOptions(of)
 	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o755)); err != nil {
 		return err
 	}
@@ -227,25 +233,28 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 		return err
 	}
 	defer func() { failed = errors.Join(failed, log.Close(), of.Redactor().Logs(filepath.Dir(path))) }()
-	o := pool.TrafficOptions(settled)
-	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
-	o.Follow, o.Params = true, true // the statements of a request tell its operation, and their values tell its data
+	o.Dir = filepath.Dir(path)
 	running, end := context.WithCancel(t.shortcuts().Learning(ctx))
 	defer end()
 	stopWatching := endAtRefusedLogin(of, end)
-	bed, err := testbed.Open(running, o)
+	recording, err := t.pool.OpenRecording(running, o)
 	stopWatching()
 	if err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}
-	err = run(ctx, bed, log)
+	stays := open != nil && recording.ExpectRoutes(ctx)
+	err = run(ctx, recording.Testbed(), log)
 	switch isLate := errors.Is(ctx.Err(), context.DeadlineExceeded); {
 	case isLate && of.Listen:
 		err = fmt.Errorf("the clicks were not played within the time of the test; raise --time. See %s", path)
 	case isLate:
 		err = fmt.Errorf("record: %s has not ended within the time of the test; it must not watch or wait for a key. See %s", of.Record, path)
 	}
-	return errors.Join(err, bed.Close(ctx))
+	if err != nil || !stays {
+		return errors.Join(err, recording.Close(ctx))
+	}
+	*open = append(*open, openRecording{recording, o.Dir})
+	return recording.SaveLogs()
 }
 
 const otherWays = "Record a command that calls the service over HTTP, such as newman or a script of curl lines, or give one request with --curl"

@@ -60,12 +60,11 @@ func (open *openRecordings) closeOthers(ctx context.Context, logs string) (err e
 // handOn gives the pool the testbed that is left, if it can serve the routes of the target file as that is now.
 func (t *Test) handOn(ctx context.Context, open *openRecordings, heard record.Recording) (err error) {
 	routes := slices.Concat(heard.Kept, heard.Quiet)
-	// Only a second server shows whether a replay works just because the first one remembers the recording.
+	// A server that has answered the recording may remember its sessions. A replay would then work only there.
 	wasServed := slices.ContainsFunc(routes, func(k *record.Kept) bool { return !k.OwnServer })
-	mayHideMemory := wasServed && t.o.Target.Start.Replicas == 1
 	next, wrong := t.recordingOptions(t.tested())
 	for _, r := range *open {
-		if wrong == nil && len(routes) > 0 && !mayHideMemory && target.SameService(r.Testbed().Target, next.Target) {
+		if wrong == nil && len(routes) > 0 && !wasServed && target.SameService(r.Testbed().Target, next.Target) {
 			err = errors.Join(err, r.HandOn(ctx))
 		} else {
 			err = errors.Join(err, r.Close(ctx))

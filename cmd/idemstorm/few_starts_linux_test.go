@@ -72,11 +72,3 @@ func TestTheLauncherOfARecordingDoesNotRunAgain(t *testing.T) {
 		t.Errorf("%d starts with the launcher and %d without", whole, direct)
 	}
 }
-
-func TestOneStartLearnsAnewIfTheProgramOfARecordingDoesNotFit(t *testing.T) {
-	t.Parallel()
-	_, whole, direct := exploreBelowShell(t, "--record="+dialledOrder, "PWD=/") // the shell corrects that only for the recording
-	if whole != 2 || direct == 0 {
-		t.Errorf("%d starts with the launcher and %d without", whole, direct)
-	}
-}

@@ -85,7 +85,7 @@ func TestTheCostOfARouteWithAJob(t *testing.T) {
 
 func TestALostJobDoesNotWaitForTheSearch(t *testing.T) {
 	saved := test(t, jobs(t), 1, curl("/orders", `{"amount": 900}`, "node", "halfway.js", "lost-job")...)
-	hasSearched := func(s combined.Stage) bool { return s.Name == "explore" && s.NotRun == "" }
+	hasSearched := func(s combined.Stage) bool { return s.Name == "all-orders" && s.NotRun == "" }
 	if slices.ContainsFunc(saved.Stages, hasSearched) {
 		t.Error("the whole search ran before the crash points")
 	}
@@ -97,7 +97,7 @@ func TestAStartThatUndoesWorkIsFound(t *testing.T) {
 			dir := jobs(t)
 			must(0, os.Remove(filepath.Join(dir, "Procfile")))
 			saved := test(t, dir, 1, curl("/orders", `{"amount": 900}`, "node", "halfway.js", mistake)...)
-			if stage := saved.Verdict.Findings[0].Stage; stage != "crash-points" {
+			if stage := saved.Verdict.Findings[0].Stage; stage != "kills" {
 				t.Errorf("%s has failed, although only a restart shows the mistake", stage)
 			}
 		})

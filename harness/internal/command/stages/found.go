@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/news"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -45,8 +46,8 @@ func watchLacks(t target.Target, look func()) (stop func()) {
 	const moment = 250 * time.Millisecond
 	ctx, cancel := context.WithCancel(context.Background())
 	var watching sync.WaitGroup
-	for _, news := range []*habit.News{&habit.Of(t).Found, &userdata.LoginsOf(t).Noted, &habit.Own[mailbox.Clients](t).Left} {
-		next := news.Next()
+	for _, signal := range []*news.Signal{&habit.Of(t).Found, &userdata.LoginsOf(t).Noted, &habit.Own[mailbox.Clients](t).Left} {
+		next := signal.Next()
 		watching.Go(func() {
 			for {
 				select {
@@ -54,7 +55,7 @@ func watchLacks(t target.Target, look func()) (stop func()) {
 				case <-ctx.Done():
 					return
 				}
-				next = news.Next()
+				next = signal.Next()
 				if service.Pause(ctx, moment) == nil {
 					look()
 				}

@@ -86,8 +86,8 @@ func TestATestbedIsAddedOnlyIfItSavesMoreThanItsStart(t *testing.T) {
 
 func TestTestbedsThatWouldShareSomethingTakeTurns(t *testing.T) {
 	for lines, want := range map[string]bool{
-		"":                            false,
-		"evidence: {file: pay.log}\n": true,
+		"": false,
+		"evidence: {file: {path: pay.log, key: key}}\n":   true,
 		"schema: {command: [migrate], each_time: true}\n": true,
 	} {
 		if got := isExclusive(testOf(t, "version: 4\n"+lines+server, Options{}).o.Target); got != want {

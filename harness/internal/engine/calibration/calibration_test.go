@@ -17,6 +17,7 @@ func TestNoFieldIsLostWhenCalibrationsAreJoined(t *testing.T) {
 		RefusesReplay: 409, Work: &Work{}, Check: &Check{}, Assumed: []string{"a"},
 		Explored: &Explored{}, OrderedAll: true, InProgress: []string{"b"}, LastingRefusals: []string{"c"},
 		Takeover: time.Second, ClaimsAge: true, KeepsWaiting: true, Recovered: time.Second, StruckAll: true, LosesSetup: true,
+		Proved: []string{"d"}, Struck: []string{"e"}, StruckWork: []Sender{{}}, LeftOpen: true, WaitedInVain: true, ClaimLasts: time.Second,
 	}
 	for field, value := range reflect.ValueOf(full).Fields() {
 		if value.IsZero() {

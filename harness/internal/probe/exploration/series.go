@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
@@ -146,9 +145,6 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 	}
 	return pool.Struck
 }
-
-// slowStart is the time from which a start costs more than putting the data back.
-const slowStart = 2 * time.Second
 
 // stateAfterPairs puts the data back if it can.
 func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {

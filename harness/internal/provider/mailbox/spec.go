@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/base/news"
 )
 
 // Method is the method of the call that stands for a mail.
@@ -40,7 +40,7 @@ type Mail struct {
 type Clients struct {
 	LeftAtLogin atomic.Bool // one has hung up when it was offered a log-in
 	WentOn      atomic.Bool // one has logged in, or has begun a mail
-	Left        habit.News  // follows NoteLeft
+	Left        news.Signal // follows NoteLeft
 }
 
 // NoteLeft follows a client that has hung up at the offer of a log-in.

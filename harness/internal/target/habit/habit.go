@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"sync"
 	"sync/atomic"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/news"
 )
 
 // Habits are safe for concurrent use.
@@ -17,7 +19,7 @@ type Habits struct {
 
 	StartsInTurn atomic.Bool // a server process has exited while another one started
 
-	Found News // the service has dialled a store or a provider that its file lacks
+	Found news.Signal // the service has dialled a store or a provider that its file lacks
 
 	InPlace Flags // by the address of a found store; see target.LacksInPlace
 	Listens Flags // by the name of a companion
@@ -74,27 +76,4 @@ func (f *Flags) Note(name string, is bool) { f.byName.LoadOrStore(name, is) }
 func (f *Flags) Load(name string) (is, known bool) {
 	flag, known := f.byName.Load(name)
 	return flag == true, known
-}
-
-// News wakes those who wait for a change. The zero value is ready.
-type News struct{ next atomic.Pointer[chan struct{}] }
-
-// Next is closed at the next Announce.
-func (n *News) Next() <-chan struct{} {
-	next := make(chan struct{})
-	for {
-		if waiting := n.next.Load(); waiting != nil {
-			return *waiting
-		}
-		if n.next.CompareAndSwap(nil, &next) {
-			return next
-		}
-	}
-}
-
-// Announce follows a change.
-func (n *News) Announce() {
-	if waiting := n.next.Swap(nil); waiting != nil {
-		close(*waiting)
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/news"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
@@ -44,7 +45,7 @@ func (s Source) Login() Login {
 // Logins compares the SQL database that Dev has guessed from the settings with the log-ins of the service. These know
 // better: the settings may have other names, or be in a file that the service does not load.
 type Logins struct {
-	Noted habit.News // follows each log-in
+	Noted news.Signal // follows each log-in
 
 	mu      sync.Mutex
 	follows bool // the test can begin again with another source

@@ -47,8 +47,8 @@ endpoints:
   one: {path: '/orders?one', body: '{"cents": 5}', key: {header: Idempotency-Key}}
   two: {path: '/orders?two', body: '{"cents": 7}', key: {header: Idempotency-Key}}
 `
-	// Each check starts three servers. The later stage of each route finds those of the other route.
-	for then, want := range map[string]int{"works": 6, "skips the work": 12, "ignores the key": 12} {
+	// Each check starts two servers. The later stage of each route finds those of the other route.
+	for then, want := range map[string]int{"works": 4, "skips the work": 8, "ignores the key": 8} {
 		t.Run(then, func(t *testing.T) {
 			t.Parallel()
 			starts := t.TempDir()

@@ -107,7 +107,7 @@ func (r row) right() string {
 	return "failed " + r.check + " in " + r.stages[0]
 }
 
-// verdictOf describes a result. Of a failure it names only the first stage of the plan, since later ones may be cut off.
+// verdictOf describes a result. Of a failure or a question it names only the first stage of the plan.
 func (r row) verdictOf(result combined.Result) string {
 	judged := result.Judge()
 	missing := slices.Clone(r.stages)
@@ -124,7 +124,7 @@ func (r row) verdictOf(result combined.Result) string {
 	}
 	switch {
 	case judged.Exit == verdict.ExitInconclusive && len(judged.Questions) == 1 && judged.Questions[0].Place != "":
-		return "asks about " + judged.Questions[0].Place + " in " + strings.Join(judged.Questions[0].Stages, ", ")
+		return "asks about " + judged.Questions[0].Place + " in " + judged.Questions[0].Stages[0]
 	case judged.Exit != verdict.ExitHeld:
 		return "inconclusive"
 	case len(missing) > 0:

@@ -29,7 +29,7 @@ const firstAge = 2 * time.Second
 
 // ageClaim retries a request that has no final answer, and lets up to some time pass for its claim. isHeld says that the
 // first attempt is still at work, so that any answer but a final one comes from its claim.
-func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
+func (x *rig) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
 	waits := func() bool {
 		last := play.Sent[len(play.Sent)-1]
 		return last.Status != 0 && x.ops.Limited() == nil && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
@@ -72,7 +72,7 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 
 // doubtsAgeing reports whether a window with aged claims must run again. A key that has also had its real time, and is
 // still open, would only stay open once more.
-func (x *Exploration) doubtsAgeing(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
+func (x *rig) doubtsAgeing(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
 	if !x.aged {
 		return false
 	}

@@ -42,7 +42,7 @@ func (x *sender) learnAnswers(ctx context.Context) error {
 }
 
 // staysUnclear reports whether the judge could not tell what an answer means, however long the service repeats it.
-func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bool {
+func (x *rig) staysUnclear(client *explore.Client, a explore.Attempt) bool {
 	switch contract.Answer(client.Class(a)) {
 	case contract.AnswerUnclear:
 		return true
@@ -59,7 +59,7 @@ func lastingRefusal(a explore.Attempt) string {
 	return fmt.Sprintf("%d %s", a.Status, a.Answer)
 }
 
-func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
+func (x *rig) outlastsSuccess(a explore.Attempt) bool {
 	return slices.Contains(x.known.Snapshot().LastingRefusals, lastingRefusal(a))
 }
 
@@ -89,12 +89,12 @@ func (x *Exploration) noteInProgress(plays []explore.Play) {
 const mostInProgress = 8
 
 // expectsExpiry reports whether waiting may end a claim whose lifetime the target file does not state.
-func (x *Exploration) expectsExpiry() bool {
+func (x *rig) expectsExpiry() bool {
 	return x.judge.Patience > x.judge.Recovery && !x.known.Snapshot().WaitedInVain
 }
 
 // patience is how long the next key gets for its final answer after a fault.
-func (x *Exploration) patience() time.Duration {
+func (x *rig) patience() time.Duration {
 	if x.expectsExpiry() {
 		return x.judge.Patience
 	}
@@ -102,7 +102,7 @@ func (x *Exploration) patience() time.Duration {
 }
 
 // assumedOfAnswers lists the guesses about answers and addresses that were used so far.
-func (x *Exploration) assumedOfAnswers() []string {
+func (x *rig) assumedOfAnswers() []string {
 	lines := slices.Concat(service.Assumed(x.bed), x.known.Snapshot().Assumed, x.judge.Assumed())
 	if x.hasAged {
 		lines = append(lines, assumedOfAgeing)

@@ -8,11 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
-// background is what an exploration knows of the work that the service does beside its requests.
-type background struct {
-	jobsTried bool // their schedules were played
-}
-
 // findBackground is findJobs with the usual request.
 func (x *Exploration) findBackground(ctx context.Context) error {
 	var c explore.Case

@@ -103,7 +103,7 @@ func (x *system) mostCalls(since time.Time) (sent []string, calls []httpwire.Exe
 
 // guessedCalls returns the place of the calls if costly facts rest on nothing but their time: fewer than two of them
 // carry the key. Such a finding counts only if it comes again.
-func (x *Exploration) guessedCalls(c explore.Case, f invariant.ScheduleFacts) []effect.Place {
+func (x *rig) guessedCalls(c explore.Case, f invariant.ScheduleFacts) []effect.Place {
 	if f.Calls = nil; !x.observer.Active() || x.isCostly(f) {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (x *Exploration) guessedCalls(c explore.Case, f invariant.ScheduleFacts) []
 }
 
 // notCounted lists the calls to other services that may have an effect twice, unseen.
-func (x *Exploration) notCounted() (out []verdict.Question) {
+func (x *rig) notCounted() (out []verdict.Question) {
 	for _, call := range service.UnjudgedCalls(x.bed, x.observer.Active()) {
 		request, host, _ := strings.Cut(call, " at ")
 		once := func(when, list string) verdict.Fix {

@@ -98,7 +98,7 @@ func findCase(name string) (Case, error) {
 }
 
 // savedAtOnce returns the function that tells whether the work of a key is saved; nil if it may be saved later than the answer.
-func (x *Exploration) savedAtOnce() func(context.Context, explore.Case) bool {
+func (x *rig) savedAtOnce() func(context.Context, explore.Case) bool {
 	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || x.ops.Traits().AwaitsEffects {
 		return nil
 	}
@@ -251,7 +251,7 @@ func (x *Exploration) actors(c Case) (out []explore.Actor) {
 		}
 		out = append(out, actor)
 	}
-	if len(store.Having[store.Expirer](x.bed.Attached())) > 0 && x.bed.Target.LocksExpire() > 0 && !x.crashing {
+	if len(store.Having[store.Expirer](x.bed.Attached())) > 0 && x.bed.Target.LocksExpire() > 0 && x.aim == noFaults {
 		out = append(out, explore.Time())
 	}
 	switch {
@@ -318,12 +318,12 @@ func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explor
 const longEnough = time.Second
 
 // askUntilFinal repeats every request that has no final answer yet, one after the other, all within a time limit. Each is repeated at least once.
-func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
+func (x *rig) askUntilFinal(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
 	return x.askUntil(ctx, c, plays, within, func(explore.Attempt) bool { return false })
 }
 
 // askUntil is askUntilFinal, which also ends at some answers.
-func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration, ends func(explore.Attempt) bool) []explore.Play {
+func (x *rig) askUntil(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration, ends func(explore.Attempt) bool) []explore.Play {
 	client, until := x.retryClient(), time.Now().Add(within)
 
 	// enough reports whether another request would show nothing new although the last answer is not final by itself: a service may refuse a completed
@@ -338,7 +338,7 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 			until = until.Add(explore.AwaitRestart(sent, func() { x.restartForRetry(ctx) }))
 		}
 		x.jobs.Yield(ctx)
-		succeeded := x.replaying || slices.ContainsFunc(plays, func(p explore.Play) bool {
+		succeeded := x.aim == atDuplicates || slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
 		completed := x.contract.RefusesCompleted(contract.Answer(client.Class(last)), last.Status)
@@ -368,6 +368,6 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 }
 
 // attemptName names the n-th actor, from 0.
-func (x *Exploration) attemptName(n int) string {
+func (x *rig) attemptName(n int) string {
 	return fmt.Sprintf("%s %d", x.bed.Target.Words().Attempt, n+1)
 }

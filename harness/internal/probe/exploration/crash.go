@@ -80,12 +80,13 @@ func CrashFaults() (names []string) {
 
 // Crash repeats one request, and each time one fault strikes at another of its steps, until every fault has struck at every step.
 func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.CrashResult, error) {
-	return (&crashRun{Exploration: x}).run(ctx, o)
+	return (&crashRun{rig: x.rig, damage: &x.damage}).run(ctx, o)
 }
 
 // crashRun is the crash points of an exploration, while they run.
 type crashRun struct {
-	*Exploration
+	*rig
+	*damage
 	parking
 	claims
 
@@ -115,7 +116,7 @@ func (x *crashRun) restartServers(ctx context.Context) error {
 }
 
 // idleCrashRun has no testbed. It can only list its faults.
-func idleCrashRun() *crashRun { return &crashRun{Exploration: &Exploration{system: &system{}}} }
+func idleCrashRun() *crashRun { return &crashRun{rig: &rig{system: &system{}}} }
 
 func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResult, error) {
 	if x.opts.Serve != nil {
@@ -145,17 +146,20 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if x.countsCalls() && explore.MayCallAfterAnswer(x.stage) { // or the call of a warm-up would count for the struck request
 		x.ops.Adopt(wait.Timing{LateEvidence: true})
 	}
-	x.replaying = o.Replayed
-	if o.choose != nil {
-		faults = o.choose(x, faults)
-	} else if !x.killsOnlyInside(o) && !o.first {
+	if o.choose == nil && !x.killsOnlyInside(o) && !o.first {
 		if err := x.verifier.VerifyRestart(ctx); err != nil {
 			return schedule.CrashResult{}, err
 		}
 	}
+	x.aim = atRequests
+	if o.Replayed {
+		x.aim = atDuplicates
+	}
+	if o.choose != nil {
+		faults = o.choose(x, faults)
+	}
 	x.ops.Configure(operation.Options{Crashing: true})
 	x.cuts = x.countCuts()
-	x.crashing = true
 	x.claimLasts = x.known.Snapshot().ClaimLasts
 	if !o.Cross {
 		x.freeLastServer()
@@ -223,8 +227,10 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			if err := x.repeatForWait(ctx); err != nil {
 				return schedule.Outcome{}, err
 			}
-			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
-			defer func() { x.overtaken = false }()
+			beside.Plays = first.get(c.Key)
+			if w := x.window; w != nil {
+				w.faultless, w.overtaken = isSlowStep(beside), isSlowStep(beside)
+			}
 			x.noteRecovery(plays[0], beside)
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {

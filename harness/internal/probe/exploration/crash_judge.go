@@ -57,7 +57,7 @@ func (x *crashRun) comparePoint(ctx context.Context, c explore.Case, p *endedPoi
 	}
 	// Only the changes show that the end of a lease may have doubled a call.
 	if x.observer.Active() && (x.needsChanges(p.facts) || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
-		places = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
+		places, _ = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
 	} else {
 		places = x.guessedCalls(c, p.facts)
 	}

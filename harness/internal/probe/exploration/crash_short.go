@@ -35,7 +35,7 @@ func (x *crashRun) partOf(o CrashOptions, plan explore.CrashPlan) explore.CrashP
 }
 
 // reachesAll reports whether each part of the work is a step that a crash point can strike.
-func (x *Exploration) reachesAll() bool {
+func (x *rig) reachesAll() bool {
 	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0
 	return x.stepsShowEffects() && !hidden && x.jobs.ReachesJobs()
 }

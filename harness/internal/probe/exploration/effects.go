@@ -23,7 +23,6 @@ type comparison struct {
 	observer   *observe.Observer // of requests that are compared with their serial orders: nil, unless they are deliveries
 	controls   *controls.Learner
 	window     *window        // nil between schedules
-	compared   int            // schedules
 	didAllWork bool           // the last trial has succeeded, with the changes of the controls. So the trials had their data
 	doubled    []string       // see effect.Facts
 	examined   []effect.Place // have differed, and had more controls
@@ -38,6 +37,8 @@ type window struct {
 	others    effect.Operations // requests that made the servers ready again
 	unsettled []unsettledRequest
 	atFault   []effect.Change // see effect.Window
+
+	faultless, overtaken bool // see effect.Operations
 }
 
 // unsettledRequest is such a request that has not succeeded.
@@ -95,7 +96,7 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 }
 
 // prepareControl implements controls.Prepare. The server processes take turns, and so do the requests of the case.
-func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) (controls.Request, error) {
+func (x *rig) prepareControl(ctx context.Context, _ effect.Kind, _ int) (controls.Request, error) {
 	var c explore.Case
 	if err := x.prepareCase(&c)(ctx); err != nil {
 		return controls.Request{}, err
@@ -124,7 +125,7 @@ func (x *Exploration) noteWarmUp(c explore.Case, play explore.Play) {
 }
 
 // settleOthers retries the other requests of a window that have not succeeded, and counts them.
-func (x *Exploration) settleOthers(ctx context.Context, w *window) {
+func (x *rig) settleOthers(ctx context.Context, w *window) {
 	for _, u := range w.unsettled {
 		if x.succeeded(x.askUntilFinal(ctx, u.c, u.plays, longEnough)[0]) {
 			w.others.Done++
@@ -139,10 +140,10 @@ func (x *Exploration) settleOthers(ctx context.Context, w *window) {
 func (x *comparison) isNew(d effect.Difference) bool { return !slices.Contains(x.examined, d.Place) }
 
 // countOperations counts the operations in a window: that of the schedule, with its executions, and the others.
-func (x *Exploration) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
+func (x *rig) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
 	x.settleOthers(ctx, w)
 	n, shown := w.others, !x.judge.NoExecutions
-	n.Faultless, n.Overtaken = x.searching || x.overtaken, x.overtaken
+	n.Faultless, n.Overtaken = w.faultless, w.overtaken
 	switch success := slices.ContainsFunc(plays, x.succeeded); {
 	case x.endpoint.Effect.None || x.endpoint.NoKey: // each attempt may be executed
 		for _, p := range plays {
@@ -174,14 +175,17 @@ func (x *sender) endsAsCompleted(p explore.Play) bool {
 	return x.contract.RefusesCompleted(contract.Answer(x.retryClient().Class(last)), last.Status)
 }
 
-// addChanges closes the window of a schedule, and adds it to the facts. It returns the effects that differ.
+// addChanges closes the window of a schedule, and adds it to the facts. It returns the effects that differ, and whether
+// all changes were compared.
 //
 // A place may also change for other reasons, such as a bonus for every tenth payment, or a job. So the first difference
 // at a place leads to more controls.
-func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f *invariant.ScheduleFacts, plays []explore.Play, out *schedule.Outcome) []effect.Place {
+func (x *rig) addChanges(
+	ctx context.Context, ended operation.Result, f *invariant.ScheduleFacts, plays []explore.Play, out *schedule.Outcome,
+) (_ []effect.Place, complete bool) {
 	w := x.window
 	if w == nil {
-		return nil
+		return nil, false
 	}
 	x.window = nil
 	outdated := len(w.unsettled) > 0 || x.lateEvidence || x.countsCalls() // retries or the judge have waited since the end
@@ -200,7 +204,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		if !x.observer.Active() {
 			return effect.Comparison{} // the observer says why
 		}
-		if x.crashing {
+		if x.aim != noFaults {
 			changes.Operations = x.observer.AllowForFailedJobs(changes, x.observer.JobsGivenUp(ctx))
 		}
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
@@ -224,7 +228,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 			ended = operation.Result{} // the shortest rest will do
 		}
 		err := x.keeper.CatchUp(ctx)
-		if err == nil && x.crashing && c.Lacks() {
+		if err == nil && x.aim != noFaults && c.Lacks() {
 			err = x.reviveDamaged(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
@@ -233,15 +237,15 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		x.controls.Extend(ctx, x.prepareControl, int(x.keys.Load()), ended)
 		c = x.observer.Model().Compare(*f.Changes)
 	}
-	if f.Changes != nil && c.Complete() {
-		x.compared++
+	complete = f.Changes != nil && c.Complete()
+	if complete {
 		x.didAllWork = slices.ContainsFunc(plays, x.succeeded) && len(c.Differences) == 0
 	}
-	return c.Effects()
+	return c.Effects(), complete
 }
 
 // watchesTick finds out whether a timer has fired during a trial. It reports whether it has had a reason to.
-func (x *Exploration) watchesTick(ctx context.Context, trial effect.Window) bool {
+func (x *rig) watchesTick(ctx context.Context, trial effect.Window) bool {
 	differences := func(m *effect.Model, w effect.Window) []effect.Difference { return m.Compare(w).Differences }
 	s := controls.Suspect{Window: trial, Differences: differences, Within: x.opts.known.TicksWithin()}
 	if !x.controls.MayBeTick(s) {

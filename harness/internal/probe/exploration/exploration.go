@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -153,45 +152,31 @@ func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explo
 	return part, err
 }
 
-// Exploration is a running target, each of whose SQL statements can be held until its turn. Each of its parts has one job.
+// Exploration is a running target, each of whose SQL statements can be held until its turn. Its crash points get only
+// the rig and the damage.
 type Exploration struct {
-	*system
-	sender
+	*rig
+	searches
 	damage
-	recorder
+
+	combination *requestGroup         // the requests that run together; nil without ExploreOptions.Together
+	explored    *calibration.Explored // nil for such requests
+	left        bool                  // see leave
+}
+
+// searches is the state of the searches for orders.
+type searches struct {
 	sideActors
-	comparison
-	background
-	ageing
-
-	judge       *explore.Judge
-	combination *requestGroup // the requests that run together; nil without ExploreOptions.Together
-
-	searching    bool        // only the order of the steps varies
-	overtaken    bool        // see slowStep
-	crashing     bool        // faults strike at the steps; then no key expires by itself
-	replaying    bool        // they strike only duplicates, whose work is done
-	lateEvidence bool        // see noteLate
-	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
-
-	explored *calibration.Explored // nil for requests that run together
-	settled  bool                  // see handOver
-	left     bool                  // see leave
-	gaps     []duty.Gap
-
-	beforeJobs beforeJobs
-	announced  *announcements     // see webhooks
+	searching  bool               // only the order of the steps varies
+	compared   int                // schedules whose effects were compared
 	confirmed  *schedule.Schedule // by the search so far; see confirmAtOnce
+	crashes    []verdict.Crash    // of the server processes, without a fault
+	jobsTried  bool               // their schedules were played
+	gaps       []duty.Gap
+	beforeJobs beforeJobs
 }
 
-func newExploration(o ExploreOptions) *Exploration {
-	s := &system{opts: o.WithDefaults(), started: time.Now()}
-	s.known.Add(o.known)
-	return &Exploration{
-		system: s, sender: sender{system: s, alike: true},
-		recorder: recorder{system: s, testbed: testbeds.Add(1)},
-	}
-}
+func newExploration(o ExploreOptions) *Exploration { return &Exploration{rig: newRig(o)} }
 
 // Close stops everything that was started, also when ctx has ended.
 func (x *Exploration) Close(ctx context.Context) error {
@@ -421,7 +406,7 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 }
 
 // client is the client of the n-th request.
-func (x *Exploration) client(n int) *explore.Client {
+func (x *rig) client(n int) *explore.Client {
 	if x.opts.OneProcess {
 		return x.clients[0]
 	}

@@ -31,7 +31,7 @@ func (k forKeeper) Timing() keeper.Timing {
 	switch traits := k.x.ops.Traits(); {
 	case traits.Exclusive:
 		return keeper.Never
-	case k.x.crashing && traits.SendsSetup && k.x.observer.Active():
+	case k.x.aim != noFaults && traits.SendsSetup && k.x.observer.Active():
 		return keeper.AfterTrial
 	}
 	return keeper.AtOnce
@@ -69,7 +69,7 @@ func (k forKeeper) Rewarm(ctx context.Context) error {
 	switch {
 	case x.combination != nil:
 		return x.combination.warmUp(ctx)
-	case x.replaying && x.isShort(): // an outage then strikes only the first server
+	case x.sparesOtherServers():
 		return x.keeper.Warm(ctx, warmUpOf(1, min(max(x.connections, 1), warmUps)))
 	}
 	return x.keeper.Warm(ctx, keeper.WarmUp{Servers: k.Servers(), Successes: warmUps})

@@ -119,7 +119,7 @@ func jobActor(job *explore.Job, n int) explore.Actor {
 }
 
 // leaveWork begins a case whose request is answered before the schedule, and whose work waits for a job.
-func (x *Exploration) leaveWork(ctx context.Context, job *explore.Job, into *setupRequests) (explore.Case, error) {
+func (x *rig) leaveWork(ctx context.Context, job *explore.Job, into *setupRequests) (explore.Case, error) {
 	c, err := x.beginTrial(ctx)
 	if err != nil {
 		return c, err

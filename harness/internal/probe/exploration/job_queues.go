@@ -16,7 +16,7 @@ import (
 
 // ownQueues implements explore.Queues.
 type ownQueues struct {
-	*Exploration
+	*rig
 	known []string // after the first requests
 }
 
@@ -31,7 +31,7 @@ func (x ownQueues) Redeliver(ctx context.Context) { x.bed.Redeliver(ctx) }
 // ForgetExited treats a process that has exited over a fault like a killed one, so the lease of its job ends too.
 func (x ownQueues) ForgetExited() {
 	for _, process := range x.jobs.Processes() {
-		if !x.crashing || !process.IsChild() || process.Running() {
+		if x.aim == noFaults || !process.IsChild() || process.Running() {
 			continue
 		}
 		for _, gated := range x.gated {
@@ -45,7 +45,7 @@ func (x ownQueues) ForgetExited() {
 // Backlog also starts consumers again that have exited over a fault, since their messages wait for them.
 func (x ownQueues) Backlog(ctx context.Context) int {
 	n := x.bed.Backlog(ctx)
-	if n > 0 && x.crashing {
+	if n > 0 && x.aim != noFaults {
 		x.ForgetExited()
 		_ = x.keeper.Revive(ctx) // the next crash point reports a process that does not start
 	}
@@ -68,7 +68,7 @@ func (x *Exploration) followQueues(ctx context.Context) {
 	}
 	x.ops.Await(ctx, wait.Queues())
 	if len(store.Having[store.Broker](x.bed.Attached())) > 0 || x.bed.FeedsItself() {
-		x.stage.FollowQueues(ownQueues{x, slices.Collect(maps.Keys(x.bed.OwnQueues()))})
+		x.stage.FollowQueues(ownQueues{x.rig, slices.Collect(maps.Keys(x.bed.OwnQueues()))})
 	}
 }
 

@@ -38,7 +38,7 @@ func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violat
 }
 
 // judgeFacts saves nothing.
-func (x *Exploration) judgeFacts(f invariant.ScheduleFacts) invariant.Judgement {
+func (x *rig) judgeFacts(f invariant.ScheduleFacts) invariant.Judgement {
 	var model *effect.Model
 	if f.Changes != nil {
 		model = x.observer.Model()
@@ -47,7 +47,7 @@ func (x *Exploration) judgeFacts(f invariant.ScheduleFacts) invariant.Judgement 
 }
 
 // keepSchedule saves facts with their judgement, and returns its violations.
-func (x *Exploration) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgement) []schedule.Violation {
+func (x *rig) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgement) []schedule.Violation {
 	x.record(entry{Testbed: x.testbed, Schedule: &f})
 	x.judge.Note(j)
 	if f.Changes != nil { // then schedules are judged one at a time
@@ -64,7 +64,7 @@ func (x *Exploration) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgem
 
 // preview judges facts with the open window, and saves nothing. isNews says that they show anything that no schedule or
 // crash point before has.
-func (x *Exploration) preview(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) (j invariant.Judgement, isNews bool) {
+func (x *rig) preview(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) (j invariant.Judgement, isNews bool) {
 	if !x.observer.Active() || x.window == nil {
 		return j, true
 	}
@@ -88,7 +88,7 @@ func (x *system) needsChanges(f invariant.ScheduleFacts) bool {
 }
 
 // judgeWhole saves and judges what no single schedule shows, and adds the coverage of all schedules.
-func (x *Exploration) judgeWhole() invariant.Judgement {
+func (x *rig) judgeWhole() invariant.Judgement {
 	f := x.facts
 	if f.Contract = x.contract; x.observer != nil {
 		effects := x.observer.Facts()
@@ -154,7 +154,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 }
 
 // doubtsOfWhole adds to the doubts of a judgement what searches and crash points both cannot see.
-func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
+func (x *rig) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
 	late, unclear := verdict.AskEach(verdict.LateWork, x.jobs.UnorderedWork()...), verdict.AskEach(verdict.Unordered, x.unclear...)
 	var broken []verdict.Question
 	if x.opts.series == nil { // a test asks once for all its stages

@@ -24,7 +24,7 @@ func (x *Exploration) isPrompt() bool {
 }
 
 // readEvidence returns the facts of a trial that has ended. Late evidence is read again while a success lacks it.
-func (x *Exploration) readEvidence(
+func (x *rig) readEvidence(
 	ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects,
 ) (facts invariant.ScheduleFacts, outcome schedule.Outcome, err error) {
 	mayCome := x.lateEvidence && slices.ContainsFunc(plays, func(p explore.Play) bool {

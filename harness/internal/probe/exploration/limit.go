@@ -45,7 +45,7 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 }
 
 // renewLimits precedes a trial. A new process gets one request, so that it takes the same steps as the old one.
-func (x *Exploration) renewLimits(ctx context.Context) error {
+func (x *rig) renewLimits(ctx context.Context) error {
 	if !x.observer.Active() { // earlier keys may still settle
 		return nil
 	}
@@ -74,7 +74,7 @@ func (c *requestGroup) renewLimits(ctx context.Context) error {
 
 // askPastLimit is askUntilFinal, which lets a new process answer if the retries have used up a rate limit. Otherwise no
 // answer would show whether the key is still blocked. The end of waiting cuts no restart short.
-func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
+func (x *rig) askPastLimit(ctx, waiting context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
 	until, server := time.Now().Add(within), x.retryServer()
 	last := func() explore.Attempt { return plays[0].Sent[len(plays[0].Sent)-1] }
 	stops := x.ops.Traits().WatchesLimits && x.observer.Active()

@@ -38,9 +38,8 @@ func LastingOutages() CrashOptions { return CrashOptions{choose: (*crashRun).out
 const outageLasts = 2 * time.Second
 
 // outages has a fault for each store that the servers use. A consumer keeps its broker, which delivers the retries.
-// In a short test, the outage of a single duplicate strikes only its server.
 func (x *crashRun) outages([]explore.Fault) (faults []explore.Fault) {
-	strikes := func(process int) bool { return process == 1 || process > 1 && !(x.replaying && x.isShort()) }
+	strikes := func(process int) bool { return process == 1 || process > 1 && !x.sparesOtherServers() }
 	for _, n := range x.bed.Attached().All() {
 		var links []*wire.Proxy
 		for _, r := range x.bed.Attached().Routes() {
@@ -54,6 +53,9 @@ func (x *crashRun) outages([]explore.Fault) (faults []explore.Fault) {
 	}
 	return faults
 }
+
+// sparesOtherServers reports whether an outage strikes only the first server, as that of a duplicate in a short test does.
+func (x *rig) sparesOtherServers() bool { return x.aim == atDuplicates && x.isShort() }
 
 func (x *crashRun) outage(of *store.Named, links []*wire.Proxy) explore.Fault {
 	set := func(l wire.Link) {

@@ -10,7 +10,7 @@ import (
 
 // notingMessages lets a repair first keep what its fault has left, if a message is part of that. The retry would hide
 // that the work of the message was undone. Where jobs do the work, it is right that it follows its message.
-func (x *Exploration) notingMessages(heal func(context.Context) error) func(context.Context) error {
+func (x *rig) notingMessages(heal func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		worksAtOnce := !x.ops.Traits().HasBackgroundWork
 		if w := x.window; w != nil && worksAtOnce && len(store.Having[store.Broker](x.bed.Attached())) > 0 {

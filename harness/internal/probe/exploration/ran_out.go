@@ -16,7 +16,7 @@ import (
 
 // checkStillExecutes sends a lone request once more requests in a row were refused than one schedule has. If that is
 // refused too, further schedules would only test refusals.
-func (x *Exploration) checkStillExecutes(ctx context.Context) error {
+func (x *rig) checkStillExecutes(ctx context.Context) error {
 	if x.refusals.Load() <= int64(x.opts.Requests) {
 		return nil
 	}

@@ -7,17 +7,16 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // This file tells the keeper what has happened to the processes.
 
-// damage is what an exploration knows of the harm that its trials do to the processes.
+// damage is what crash points have done to the processes. It outlasts their run.
 type damage struct {
-	crashes     []verdict.Crash // of the server processes, without a fault
 	backoff     backoff
 	connections int   // the most that the struck server has had to one store
 	brokerCuts  int64 // the connections to brokers that faults had cut at the last crash point
+	settled     bool  // see handOver
 }
 
 // makeReady brings the processes back into service before a crash point.
@@ -37,10 +36,10 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 }
 
 // restartForRetry follows a retry without an answer. The next operation reports a server that does not start.
-func (x *Exploration) restartForRetry(ctx context.Context) {
+func (x *rig) restartForRetry(ctx context.Context) {
 	if x.ops.Traits().Exclusive { // no other request has shown that its server exits after the fault
 		_ = x.keeper.Revive(ctx)
-	} else if x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
+	} else if x.aim != noFaults { // the process for retries may notice a fault only now. Others may be struck meanwhile
 		_ = x.keeper.Revive(ctx, x.retryServer())
 	}
 }
@@ -58,7 +57,7 @@ func (x *crashRun) warmPool(ctx context.Context) error {
 	switch {
 	case x.opts.series == nil, x.connections == 0:
 		successes = warmUps
-	case x.replaying && x.isShort(): // a duplicate leaves no work in an open transaction
+	case x.aim == atDuplicates && x.isShort(): // a duplicate leaves no work in an open transaction
 		successes = 1
 	}
 	return x.keeper.Heal(ctx, warmUpOf(1, successes))
@@ -77,7 +76,7 @@ func (x *crashRun) countConnections() {
 }
 
 // reviveDamaged lets each server prove that it does all its work, if the changes show that.
-func (x *Exploration) reviveDamaged(ctx context.Context) error {
+func (x *rig) reviveDamaged(ctx context.Context) error {
 	if !x.observer.Active() {
 		return nil
 	}

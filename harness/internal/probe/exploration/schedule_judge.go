@@ -32,6 +32,9 @@ type playedSchedule struct {
 // judge is the operation.Judge of a schedule. The search confirms its finding, in confirmPlaces.
 func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (found operation.Finding, _ error) {
 	x := s.x
+	if w := x.window; w != nil {
+		w.faultless = x.searching
+	}
 	x.noteInProgress(s.plays)
 	facts, outcome, err := x.readEvidence(ctx, s.c, s.plays, s.beside)
 	s.outcome = outcome
@@ -51,7 +54,11 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	case s.erases:
 		x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
 	case x.needsChanges(facts):
-		found.Places = x.addChanges(ctx, ended, &facts, all, &s.outcome)
+		var complete bool
+		found.Places, complete = x.addChanges(ctx, ended, &facts, all, &s.outcome)
+		if complete {
+			x.compared++
+		}
 	case x.ops.Traits().DeclaresWork || x.stage.HasBackground():
 		found.Places = x.guessedCalls(s.c, facts)
 	}

@@ -126,19 +126,19 @@ func (x *system) noteResult(violations int, doubts verdict.Doubts, err error) {
 
 // stateOfTestbed says how the exploration leaves its testbed.
 func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
-	if x.crashing {
+	if x.aim != noFaults {
 		x.lease.NoteFaults()
 	}
 	switch {
 	case x.lease == nil, !x.lease.Shared, x.spoilt, x.keeper.Record().Hung, ctx.Err() != nil:
 		return pool.Spoilt
-	case x.crashing && !x.replaying && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
+	case x.aim == atRequests && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
 		return pool.Spoilt
 	case x.changed:
 		return pool.Changed
 	case len(x.opts.Together) > 0:
 		return x.stateAfterPairs(ctx)
-	case !x.crashing:
+	case x.aim == noFaults:
 		return pool.Working
 	case x.settled:
 		return pool.Recovered

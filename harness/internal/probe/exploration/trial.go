@@ -17,7 +17,7 @@ import (
 // This file describes the operations of an exploration to their runner.
 
 // prepareCase returns the function that makes a new key for the first user, and sends its setup requests.
-func (x *Exploration) prepareCase(c *explore.Case) func(context.Context) error {
+func (x *rig) prepareCase(c *explore.Case) func(context.Context) error {
 	return func(ctx context.Context) error {
 		user := x.bed.Accounts.Users[0]
 		*c = explore.Case{Began: time.Now(), Key: x.bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
@@ -34,13 +34,13 @@ func (x *Exploration) prepareCase(c *explore.Case) func(context.Context) error {
 }
 
 // newCase begins an operation that is not judged.
-func (x *Exploration) newCase(ctx context.Context) (c explore.Case, err error) {
+func (x *rig) newCase(ctx context.Context) (c explore.Case, err error) {
 	err = x.ops.Begin(ctx, operation.WarmUp, x.prepareCase(&c))
 	return c, err
 }
 
 // plain is the usual request under a new key. answered gets its attempt, and may be nil.
-func (x *Exploration) plain(client *explore.Client, answered func(explore.Case, explore.Attempt)) operation.Operation {
+func (x *rig) plain(client *explore.Client, answered func(explore.Case, explore.Attempt)) operation.Operation {
 	var c explore.Case
 	return operation.Operation{Prepare: x.prepareCase(&c), Send: func(ctx context.Context) (operation.Sent, error) {
 		a := x.ask(ctx, client, c)
@@ -56,7 +56,7 @@ func describeAnswer(a explore.Attempt) string {
 }
 
 // beginTrial begins the operation of a schedule, a round or a crash point.
-func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error) {
+func (x *rig) beginTrial(ctx context.Context) (c explore.Case, err error) {
 	if x.observer.Active() { // otherwise earlier trials may still be judged
 		x.window, x.aged, x.didAllWork = nil, false, false
 	}
@@ -80,11 +80,11 @@ func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error
 }
 
 // sentBy describes the requests of a trial. Their work must come if a request has succeeded.
-func (x *Exploration) sentBy(plays []explore.Play) operation.Sent {
+func (x *rig) sentBy(plays []explore.Play) operation.Sent {
 	return operation.Sent{Executed: slices.ContainsFunc(plays, x.succeeded)}
 }
 
 // awaitWork waits for the work of some requests in the middle of a trial, such as that of a last retry.
-func (x *Exploration) awaitWork(ctx context.Context, plays []explore.Play) (operation.Result, error) {
+func (x *rig) awaitWork(ctx context.Context, plays []explore.Play) (operation.Result, error) {
 	return x.ops.End(ctx, operation.Trial, x.sentBy(plays))
 }

@@ -32,7 +32,7 @@ var webhookActors = []string{"webhook", "duplicate webhook"}
 
 // announcements are the webhooks about the calls of the latest operation.
 type announcements struct {
-	x *Exploration
+	x *rig
 
 	mu        sync.Mutex
 	recording *httpwire.Recording
@@ -51,7 +51,7 @@ type announcement struct {
 }
 
 // webhooks is nil unless their case is explored.
-func (x *Exploration) webhooks() *announcements {
+func (x *rig) webhooks() *announcements {
 	if x.opts.Case == WebhookCase.Name && x.announced == nil {
 		x.announced = &announcements{x: x, recording: x.bed.Ledger.Record()} // it ends with the testbed
 	}
@@ -126,7 +126,7 @@ func (a *announcements) deliverRest(ctx context.Context, c explore.Case, answere
 }
 
 // withWebhooks lets the webhooks follow the request of a control. Its repetition delivers each of them again.
-func (x *Exploration) withWebhooks(c explore.Case, r controls.Request) controls.Request {
+func (x *rig) withWebhooks(c explore.Case, r controls.Request) controls.Request {
 	a, send := x.webhooks(), r.Send
 	if a == nil {
 		return r

@@ -27,60 +27,83 @@ const assumedOfAgeing = "a claim ends by its times in the store alone. The test 
 // firstAge is the first step. Each further one doubles the age, since a large step could also end the retention of a key.
 const firstAge = 2 * time.Second
 
+// claimedKeys is what ageing and parking need of a rig.
+type claimedKeys interface {
+	withRetry(context.Context, explore.Case, explore.Play) explore.Play
+	isOpen(explore.Play) bool
+	succeeded(explore.Play) bool
+	waitsForClaim(play explore.Play, isHeld bool) bool
+	backdate(ctx context.Context, by, age time.Duration) (found bool)
+	preview(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) (_ invariant.Judgement, isNews bool)
+	slowClaim() time.Duration
+	learn(calibration.Calibration)
+}
+
 // ageClaim retries a request that has no final answer, and lets up to some time pass for its claim. isHeld says that the
 // first attempt is still at work, so that any answer but a final one comes from its claim.
 func (x *rig) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
-	waits := func() bool {
-		last := play.Sent[len(play.Sent)-1]
-		return last.Status != 0 && x.ops.Limited() == nil && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
-	}
-	retry := func() { play = x.withRetry(ctx, c, play) }
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {
 		return play
 	}
 	if !isHeld { // see stall
 		x.stage.PauseJobs(ctx)
 	}
+	return x.ageing.outlast(ctx, x, c, play, limit, isHeld)
+}
+
+func (x *rig) waitsForClaim(play explore.Play, isHeld bool) bool {
+	last := play.Sent[len(play.Sent)-1]
+	return last.Status != 0 && x.ops.Limited() == nil && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
+}
+
+func (x *rig) backdate(ctx context.Context, by, age time.Duration) bool {
+	return x.observer.AgeClaims(ctx, by, age)
+}
+
+// outlast ages a claim for as long as the retries are told to wait.
+func (a *ageing) outlast(ctx context.Context, keys claimedKeys, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
+	waits := func() bool { return keys.waitsForClaim(play, isHeld) }
+	retry := func() { play = keys.withRetry(ctx, c, play) }
 	if retry(); waits() && service.Pause(ctx, service.SampleEvery) == nil { // the service may be about to free the key
 		retry()
 	}
 	if !waits() {
 		return play
 	}
-	if x.waitsOnce {
-		x.waitsOnce = false
+	if a.waitsOnce {
+		a.waitsOnce = false
 		return play
 	}
 	told, age := play.Sent[len(play.Sent)-1], time.Duration(0)
 	for limit = limit.Truncate(time.Second); waits() && age < limit && ctx.Err() == nil; retry() {
 		by := min(max(age, firstAge), limit-age)
-		if age += by; !x.observer.AgeClaims(ctx, by, age) && !x.aged {
+		if age += by; !keys.backdate(ctx, by, age) && !a.aged {
 			return play
 		}
-		x.aged = true
+		a.aged = true
 	}
-	if x.ages = !x.isOpen(play); x.ages {
-		x.hasAged = true
+	if a.ages = !keys.isOpen(play); a.ages {
+		a.hasAged = true
 		news := calibration.Calibration{ClaimsAge: true}
 		if told.Status/100 == 4 {
 			news.Takeover = age + time.Duration(told.DoneNS)
 		}
-		x.learn(news)
+		keys.learn(news)
 	}
 	return play
 }
 
 // doubtsAgeing reports whether a window with aged claims must run again. A key that has also had its real time, and is
 // still open, would only stay open once more.
-func (x *rig) doubtsAgeing(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
-	if !x.aged {
+func (a *ageing) doubtsAgeing(ctx context.Context, keys claimedKeys, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
+	if !a.aged {
 		return false
 	}
-	x.aged = false
-	j, isNews := x.preview(ctx, f, plays, executions)
-	if !x.ages && slices.ContainsFunc(plays, x.isOpen) && !result.DoublesOrLoses(j.Violated...) {
+	a.aged = false
+	j, isNews := keys.preview(ctx, f, plays, executions)
+	if !a.ages && slices.ContainsFunc(plays, keys.isOpen) && !result.DoublesOrLoses(j.Violated...) {
 		return false
 	}
-	x.waitsOnce, x.ages = isNews, x.ages && len(j.Violated) == 0
+	a.waitsOnce, a.ages = isNews, a.ages && len(j.Violated) == 0
 	return isNews
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -99,7 +98,7 @@ type crashRun struct {
 	startChecked bool  // a killed server has started again
 	startFailed  error // of that start
 
-	madeUpFor [][]effect.Place // see retryUnlessItHides
+	madeUpFor hiddenLosses
 }
 
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
@@ -270,8 +269,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
 			plays = x.awaitClaim(ctx, c, plays)
-			if x.observer.Active() { // otherwise keys settle side by side
-				x.noteClaim(plays)
+			if x.observer.Active() && !x.aged { // without the observer, keys settle side by side
+				x.noteClaim(x.rig, plays[0])
 			}
 			return plays
 		},

@@ -52,7 +52,7 @@ var errSessionLost = errors.New("the session of the request has ended with its p
 // comparePoint returns the places at which a crash point differs from the controls.
 func (x *crashRun) comparePoint(ctx context.Context, c explore.Case, p *endedPoint, beside explore.SideEffects) (places []effect.Place, _ error) {
 	all := slices.Concat(beside.Plays, p.plays)
-	if x.doubtsAgeing(ctx, p.facts, all, p.outcome.Executions) || x.endsParking(ctx, p.facts, all, p.outcome.Executions) {
+	if x.doubtsAgeing(ctx, x.rig, p.facts, all, p.outcome.Executions) || x.endsParking(ctx, x.rig, p.facts, all, p.outcome.Executions) {
 		return nil, explore.ErrRepeat
 	}
 	// Only the changes show that the end of a lease may have doubled a call.
@@ -110,7 +110,7 @@ func (x *crashRun) readPoint(
 	if sent := p.plays[0].Sent; x.isCostly(p.facts) || !contract.Success(sent[len(sent)-1].Status) {
 		return p, nil
 	}
-	err = x.retryUnlessItHides(ctx, c, &p, func() error { return end(nil) })
+	err = x.madeUpFor.retryUnlessItHides(ctx, x, c, &p, func() error { return end(nil) })
 	return p, err
 }
 

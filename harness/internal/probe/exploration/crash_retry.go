@@ -15,13 +15,26 @@ import (
 // This file sends one more retry after a crash point has had its success. No client owes that retry, so work that only
 // it completes is lost.
 
+// retriedPoint is what that decision needs of a crashRun.
+type retriedPoint interface {
+	lacksWork(context.Context) bool
+	compareAsDone(context.Context) []effect.Difference
+	mayLackOnlyKey(schedule.Outcome) bool
+	mayBeLostWork(effect.Difference) bool
+	isCostly(invariant.ScheduleFacts) bool
+	retryAfterSuccess(context.Context, explore.Case, []explore.Play) []explore.Play
+}
+
+// hiddenLosses has the places of each loss that such a retry has made up for.
+type hiddenLosses [][]effect.Place
+
 // retryUnlessItHides returns explore.ErrRepeat if the retry has made up for missing work. From then on, a point that
 // lacks the same is judged without it. end ends the point once more.
-func (x *crashRun) retryUnlessItHides(ctx context.Context, c explore.Case, p *endedPoint, end func() error) error {
+func (h *hiddenLosses) retryUnlessItHides(ctx context.Context, x retriedPoint, c explore.Case, p *endedPoint, end func() error) error {
 	lacksWork, before := x.lacksWork(ctx), x.compareAsDone(ctx)
 	lacking := lackingPlaces(before)
 	isSame := func(places []effect.Place) bool { return slices.Equal(places, lacking) }
-	if slices.ContainsFunc(x.madeUpFor, isSame) || lacksWork && (len(lacking) == 0 || !x.mayLackOnlyKey(p.outcome)) {
+	if slices.ContainsFunc(*h, isSame) || lacksWork && (len(lacking) == 0 || !x.mayLackOnlyKey(p.outcome)) {
 		return nil
 	}
 	p.plays = x.retryAfterSuccess(ctx, c, p.plays)
@@ -32,7 +45,7 @@ func (x *crashRun) retryUnlessItHides(ctx context.Context, c explore.Case, p *en
 	if !hidesLoss(before, x.compareAsDone(ctx)) {
 		return nil
 	}
-	x.madeUpFor = append(x.madeUpFor, lacking)
+	*h = append(*h, lacking)
 	return explore.ErrRepeat
 }
 

@@ -1,9 +1,14 @@
 package exploration
 
 import (
+	"context"
+	"errors"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
 func TestALostUpdateLeadsAndNotWhatTheRetryAfterItsSuccessDoubles(t *testing.T) {
@@ -22,6 +27,70 @@ func TestALostUpdateLeadsAndNotWhatTheRetryAfterItsSuccessDoubles(t *testing.T) 
 	} {
 		if got := hidesLoss([]effect.Difference{c.before}, []effect.Difference{c.after}); got != c.hides {
 			t.Errorf("%s: hidden is %v", name, got)
+		}
+	}
+}
+
+// fakePoint implements retriedPoint. Its differences change with its retry.
+type fakePoint struct {
+	before, after          []effect.Difference
+	lacks, onlyKey, costly bool
+	retries                int
+}
+
+func (f *fakePoint) lacksWork(context.Context) bool        { return f.lacks }
+func (f *fakePoint) mayLackOnlyKey(schedule.Outcome) bool  { return f.onlyKey }
+func (*fakePoint) mayBeLostWork(d effect.Difference) bool  { return d.Class == effect.Effect }
+func (f *fakePoint) isCostly(invariant.ScheduleFacts) bool { return f.costly }
+
+func (f *fakePoint) compareAsDone(context.Context) []effect.Difference {
+	if f.retries > 0 {
+		return f.after
+	}
+	return f.before
+}
+
+func (f *fakePoint) retryAfterSuccess(_ context.Context, _ explore.Case, plays []explore.Play) []explore.Play {
+	f.retries++
+	return plays
+}
+
+func TestTheRetryAfterASuccessIsLeftOutWhereItHidesMissingWork(t *testing.T) {
+	noLetter := []effect.Difference{{Place: effect.Place{Table: "letters"}, Class: effect.Effect}}
+	noLog := []effect.Difference{{Place: effect.Place{Table: "log"}}}
+	for name, c := range map[string]struct {
+		point   fakePoint
+		earlier hiddenLosses
+		retries int
+		repeats bool
+	}{
+		"all work is there":               {retries: 1},
+		"late work is missing":            {point: fakePoint{lacks: true, before: noLetter}},
+		"work is missing at no one place": {point: fakePoint{lacks: true, onlyKey: true}},
+		"only the key may be missing":     {point: fakePoint{lacks: true, onlyKey: true, before: noLog}, retries: 1, repeats: true},
+		"the retry makes up for a loss":   {point: fakePoint{before: noLetter}, retries: 1, repeats: true},
+		"it makes up for bookkeeping":     {point: fakePoint{before: noLog}, retries: 1},
+		"the loss stays":                  {point: fakePoint{before: noLetter, after: noLetter}, retries: 1},
+		"the retry costs money":           {point: fakePoint{before: noLetter, costly: true}, retries: 1},
+		"another loss was hidden before":  {point: fakePoint{before: noLetter}, earlier: hiddenLosses{{noLog[0].Place}}, retries: 1, repeats: true},
+	} {
+		hidden := c.earlier
+		run := func(point fakePoint) (retries int, err error) {
+			ends := 0
+			err = hidden.retryUnlessItHides(t.Context(), &point, explore.Case{}, &endedPoint{}, func() error {
+				ends++
+				return nil
+			})
+			if ends != point.retries {
+				t.Errorf("%s: %d ends after %d retries", name, ends, point.retries)
+			}
+			return point.retries, err
+		}
+		if retries, err := run(c.point); retries != c.retries || errors.Is(err, explore.ErrRepeat) != c.repeats {
+			t.Errorf("%s: %d retries; %v", name, retries, err)
+		}
+		if retries, err := run(c.point); c.repeats && (retries > 0 || err != nil) {
+			t.Errorf("%s: the second run has %d retries; %v", name, retries, err)
 		}
 	}
 }

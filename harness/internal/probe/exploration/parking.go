@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -36,14 +37,14 @@ func (x *crashRun) expectClaims(stated time.Duration) {
 }
 
 // noteClaim learns how long claims last from a key that has settled in real time.
-func (x *crashRun) noteClaim(plays []explore.Play) {
-	sent := plays[0].Sent
-	if last := len(sent) - 1; last > 2 && !x.aged && x.claimLasts == 0 && x.succeeded(plays[0]) {
-		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= x.slowClaim() {
-			x.claimLasts = took
-			x.learn(calibration.Calibration{ClaimLasts: took})
+func (p *parking) noteClaim(keys claimedKeys, play explore.Play) {
+	sent := play.Sent
+	if last := len(sent) - 1; last > 2 && p.claimLasts == 0 && keys.succeeded(play) {
+		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= keys.slowClaim() {
+			p.claimLasts = took
+			keys.learn(calibration.Calibration{ClaimLasts: took})
 			if sent[last-1].Status/100 == 4 {
-				x.learn(calibration.Calibration{Takeover: time.Duration(sent[last].DoneNS - sent[0].SentNS)})
+				keys.learn(calibration.Calibration{Takeover: time.Duration(sent[last].DoneNS - sent[0].SentNS)})
 			}
 		}
 	}
@@ -56,13 +57,19 @@ func (x *crashRun) noteRecovery(play explore.Play, beside explore.SideEffects) {
 	}
 }
 
-// park implements explore.CrashPlan.Park, for a claim that does not age. Jobs would work on a parked key at the time of another one.
+// mayPark reports whether the key of a window, which may be nil, can wait beside later points. Jobs would work on it at
+// the time of another one.
+func (p *parking) mayPark(w *window, traits func() operation.Traits) bool {
+	return p.claimLasts != 0 && !p.parkingEnded && w != nil && w.compareDelayed == nil && traits().MaySuspend()
+}
+
+// park implements explore.CrashPlan.Park, for a claim that does not age.
 func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
 	if x.stage.ActingProcess() == nil && !x.skipsAgeing && !x.stuck.Load() {
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
 	x.skipsAgeing = false
-	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.window.compareDelayed != nil || !x.ops.Traits().MaySuspend() {
+	if x.aged || !x.mayPark(x.window, x.ops.Traits) {
 		return plays, nil
 	}
 	healed := time.Now()
@@ -123,11 +130,11 @@ func (x *crashRun) tryOtherKey(ctx context.Context) (blocked unsettledRequest, f
 }
 
 // endsParking reports whether keys are parked, and a point shows anything that no point before has.
-func (x *crashRun) endsParking(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
-	if x.parked == 0 {
+func (p *parking) endsParking(ctx context.Context, keys claimedKeys, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
+	if p.parked == 0 {
 		return false
 	}
-	_, isNews := x.preview(ctx, f, plays, executions)
-	x.parkingEnded = x.parkingEnded || isNews
+	_, isNews := keys.preview(ctx, f, plays, executions)
+	p.parkingEnded = p.parkingEnded || isNews
 	return isNews
 }

@@ -46,7 +46,7 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	}
 	x.noteLockedOut(&facts)
 	all := slices.Concat(s.beside.Plays, s.plays)
-	if x.doubtsAgeing(ctx, facts, all, s.outcome.Executions) {
+	if x.doubtsAgeing(ctx, x.rig, facts, all, s.outcome.Executions) {
 		return found, operation.ErrRepeat
 	}
 	facts.Crashes = s.crashes

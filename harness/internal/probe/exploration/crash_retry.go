@@ -15,7 +15,7 @@ import (
 // This file sends one more retry after a crash point has had its success. No client owes that retry, so work that only
 // it completes is lost.
 
-// retriedPoint is what that decision needs of a crashRun.
+// retriedPoint is what retryUnlessItHides needs of a crashRun.
 type retriedPoint interface {
 	lacksWork(context.Context) bool
 	compareAsDone(context.Context) []effect.Difference

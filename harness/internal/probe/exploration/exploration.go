@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -88,12 +89,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if explore.IsLikeliest(o) {
 		return result, nil
 	}
-	return x.afterRequests(ctx, o, result)
-}
-
-// afterRequests adds the further searches of Explore to that of the requests.
-func (x *Exploration) afterRequests(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
-	result, err := x.exploreJobs(ctx, o, result)
+	result, err = x.exploreJobs(ctx, o, result)
 	if err != nil {
 		return result, err
 	}
@@ -176,7 +172,38 @@ type searches struct {
 	beforeJobs beforeJobs
 }
 
-func newExploration(o ExploreOptions) *Exploration { return &Exploration{rig: newRig(o)} }
+// rig sends and judges trials. It is all that searches, pairs and crash points share.
+type rig struct {
+	*system
+	sender
+	recorder
+	comparison
+	ageing
+
+	judge        *explore.Judge
+	aim          aim
+	lateEvidence bool           // see noteLate
+	stuck        atomic.Bool    // a key had no final answer in time: the verdict is known, so the other keys get less time
+	announced    *announcements // see webhooks
+}
+
+// aim says at whose steps faults strike. Once they do, no key expires by itself.
+type aim int
+
+const (
+	noFaults aim = iota
+	atRequests
+	atDuplicates // of requests whose work is done
+)
+
+func newExploration(o ExploreOptions) *Exploration {
+	s := &system{opts: o.WithDefaults(), started: time.Now()}
+	s.known.Add(o.known)
+	return &Exploration{rig: &rig{
+		system: s, sender: sender{system: s, alike: true},
+		recorder: recorder{system: s, testbed: testbeds.Add(1)},
+	}}
+}
 
 // Close stops everything that was started, also when ctx has ended.
 func (x *Exploration) Close(ctx context.Context) error {

@@ -59,8 +59,8 @@ func (x *crashRun) noteRecovery(play explore.Play, beside explore.SideEffects) {
 
 // mayPark reports whether the key of a window, which may be nil, can wait beside later points. Jobs would work on it at
 // the time of another one.
-func (p *parking) mayPark(w *window, traits func() operation.Traits) bool {
-	return p.claimLasts != 0 && !p.parkingEnded && w != nil && w.compareDelayed == nil && traits().MaySuspend()
+func (p *parking) mayPark(w *window, traits operation.Traits) bool {
+	return p.claimLasts != 0 && !p.parkingEnded && w != nil && w.compareDelayed == nil && traits.MaySuspend()
 }
 
 // park implements explore.CrashPlan.Park, for a claim that does not age.
@@ -69,7 +69,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
 	x.skipsAgeing = false
-	if x.aged || !x.mayPark(x.window, x.ops.Traits) {
+	if x.aged || !x.mayPark(x.window, x.ops.Traits()) {
 		return plays, nil
 	}
 	healed := time.Now()

@@ -26,7 +26,7 @@ func TestAKeyIsParkedOnlyIfNothingWorksOnItMeanwhile(t *testing.T) {
 		"jobs":                    {parking: slow, window: &window{}, traits: operation.Traits{HasBackgroundWork: true}},
 		"the data go back":        {parking: slow, window: &window{}, traits: operation.Traits{Exclusive: true}},
 	} {
-		if got := c.parking.mayPark(c.window, func() operation.Traits { return c.traits }); got != c.parks {
+		if got := c.parking.mayPark(c.window, c.traits); got != c.parks {
 			t.Errorf("%s: parks is %v", name, got)
 		}
 	}

@@ -100,8 +100,8 @@ func TestAStoppedRouteNamesTheTiersThatItHasPassed(t *testing.T) {
 	for want, stages := range map[string][]Stage{
 		"interrupted; passed so far: retries and races, failures between effects": tiered("", 5),
 		"the time was over; passed so far: retries and races":                     late,
-		"interrupted; nothing passed so far":                                      cut,
-		"interrupted; passed so far: failures between effects":                    askingRoute(""),
+		"interrupted": cut,
+		"interrupted; passed so far: failures between effects": askingRoute(""),
 	} {
 		named := slices.Clone(stages)
 		for i := range named {
@@ -110,7 +110,7 @@ func TestAStoppedRouteNamesTheTiersThatItHasPassed(t *testing.T) {
 		for _, c := range []Combined{ofTiers(stages), ofTiers(named, failedRoute("POST /b"))} {
 			for format, text := range formatsOf(t, c) {
 				wantParts(t, text, "nfinished: "+want)
-				if strings.Contains(text, want+",") {
+				if strings.Contains(text, want+",") || strings.Contains(text, want+"; passed") {
 					t.Errorf("%s names a further tier:\n%s", format, text)
 				}
 			}

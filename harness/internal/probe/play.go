@@ -82,7 +82,13 @@ func (t *Test) complete(turn Turn, p *played) Turn {
 	}
 	turn.offer = func() { p.endWith(func(s *Setback) { s.Offers = true }) }
 	turn.ranOut = func(why string) {
-		repairs := preflight.Rewinding(t.Target, why)
+		var repairs []preflight.Repair
+		if limit, met := turn.Known.Waits.Limits.Met(); met && limit.OfSetup {
+			repairs = preflight.SettingUpOnce(t.Target)
+		}
+		if repairs == nil {
+			repairs = preflight.Rewinding(t.Target, why)
+		}
 		if repairs != nil && t.Target.MayRewind() && !turn.HasFailed { // a new round might not find that again
 			turn.Repair(repairs)
 		}

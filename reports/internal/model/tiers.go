@@ -84,15 +84,21 @@ func (l Route) standingIn(tier combined.Tier) tierStanding {
 // standingIn is the worst of the stages of a tier, and of the questions that name them.
 func (v Test) standingIn(tier combined.Tier) tierStanding {
 	worst, begun, awaited := tierEmpty, false, false
+	skipped, tried := false, false
 	for _, row := range v.Rows {
 		if row.Tier != tier {
 			continue
 		}
 		worst = min(worst, row.standing(), v.standingOfQuestions(row))
+		skipped = skipped || row.Skipped
+		tried = tried || row.NotRun == "" && row.Name != "check"
 		begun = begun || row.NotRun == ""
 		awaited = awaited || row.whyStopped() != ""
 	}
 	if !begun && (!awaited || v.Exit == verdict.ExitViolated) { // the test of the route had ended before
+		return tierEmpty
+	}
+	if worst == tierPassed && skipped && !tried { // the check alone passes no tier
 		return tierEmpty
 	}
 	return worst
@@ -169,11 +175,11 @@ func (v Test) Stopped() string {
 			names = append(names, tier.String())
 		}
 	}
-	soFar := "nothing passed so far"
+	stopped := "unfinished: " + v.Rows[at].whyStopped()
 	if len(names) > 0 {
-		soFar = "passed so far: " + strings.Join(names, ", ")
+		stopped += "; passed so far: " + strings.Join(names, ", ")
 	}
-	return "unfinished: " + v.Rows[at].whyStopped() + "; " + soFar
+	return stopped
 }
 
 // StoppedLine is Stopped as a sentence.

@@ -54,7 +54,7 @@ func TestATestBeginsAgainWithAStoreThatIsFoundLate(t *testing.T) {
 			}
 			var told, ended []string
 			test, err := New(Options{
-				Target: described, File: file, Out: dir, Tell: func(line string) { told = append(told, line) },
+				Target: described, File: file, Out: dir, Tell: withoutTiers(&told),
 				Ended: func(sofar reports.Combined) error {
 					ended = append(ended, sofar.Stages[len(sofar.Stages)-1].Name)
 					return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/reports"
@@ -16,7 +17,8 @@ import (
 func (t *Test) inTiers(ctx context.Context, play func(combined.Tier) combined.Result) (sofar combined.Result) {
 	for _, tier := range combined.Tiers {
 		sofar = play(tier)
-		if line := reports.NewCombined(sofar).TierLine(tier); line != "" && ctx.Err() == nil {
+		isStopped := ctx.Err() != nil || t.o.Time > 0 && time.Since(t.began) >= t.o.Time // the table says how far it has come
+		if line := reports.NewCombined(sofar).TierLine(tier); line != "" && !isStopped {
 			t.tell(line)
 		}
 	}

@@ -280,3 +280,13 @@ func TestARouteThatNeedsNoTestEndsWithItsCheck(t *testing.T) {
 		}
 	}
 }
+
+// withoutTiers collects what a test tells, apart from the lines of its tiers.
+func withoutTiers(told *[]string) func(string) {
+	return func(line string) {
+		isItsLine := func(tier combined.Tier) bool { return strings.HasPrefix(strings.ToLower(line), tier.String()+": ") }
+		if !slices.ContainsFunc(combined.Tiers, isItsLine) {
+			*told = append(*told, line)
+		}
+	}
+}

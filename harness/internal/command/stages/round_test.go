@@ -102,7 +102,7 @@ func TestAFailureThatDoesNotComeAgainAfterALateStoreIsNoPass(t *testing.T) {
 func TestAFindingIsSavedAndShownWhileTheTestGoesOn(t *testing.T) {
 	var told []string
 	var exits []int
-	o := Options{Tell: func(line string) { told = append(told, line) }}
+	o := Options{Tell: withoutTiers(&told)}
 	scripted(t, o, func(_ context.Context, _ *probe.Test, turn probe.Turn, out *result.Outcome) {
 		synctest.Wait()
 		saved, err := combined.Load(filepath.Dir(turn.Dir))

@@ -108,6 +108,7 @@ func (r *routeTurn) checkIn(ctx context.Context, way replayWay) {
 	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
 	r.Replay.Sight, r.Replay.StartCalls = k.Sight, k.StartCalls
+	r.Replay.LogsIn = way.session != nil
 	r.check(ctx)
 }
 

@@ -103,7 +103,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil, New: l.Start > AnyProcesses}
 	}
 	shortcut.In(ctx).Suspend(l.Start == WholeCommand)
-	needs.FirstAlone = beginsWithOne(t)
+	needs.FirstAlone = beginsWithOne(t) && (l.Replay == nil || !l.Replay.LogsIn)
 	lease, err := p.Borrow(ctx, needs)
 	if err != nil {
 		return errors.Join(err, starts.afterStart(ctx, err))

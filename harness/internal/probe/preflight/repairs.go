@@ -64,22 +64,37 @@ func setUpOnce(r *refusal) []Repair {
 	if !found {
 		return nil
 	}
+	return []Repair{onceUpTo(r.target, last)}
+}
+
+// SettingUpOnce is the repair for a rate limit that has refused a setup request after the check. If the request then
+// works only once, the next check lets the data go back. The result is nil without a setup for each key.
+func SettingUpOnce(t target.Target) []Repair {
+	steps := t.Steps(target.SetupForKey)
+	if len(steps) == 0 {
+		return nil
+	}
+	once, _ := AsWritten(t).with(onceUpTo(t, steps[len(steps)-1]))
+	return once.Repairs
+}
+
+func onceUpTo(t target.Target, last int) Repair {
 	var edits []edit
-	for _, place := range r.target.Steps(target.SetupForKey) {
+	for _, place := range t.Steps(target.SetupForKey) {
 		if place > last {
 			break
 		}
 		forRun := func(t target.Target) bool { return t.Setup[place].For == target.SetupForRun }
-		if r.target.Setup[place].For != "" {
+		if t.Setup[place].For != "" {
 			edits = append(edits, replacing(`for: *key`, forRun, "for: run"))
 		} else {
 			edits = append(edits, replacing(`( *)(- )?request:`, forRun, "$1${2}for: run\n$1  request:", "$1${2}for: run, request:"))
 		}
 	}
-	step := r.target.Setup[last].Request
-	return []Repair{{
+	step := t.Setup[last].Request
+	return Repair{
 		Why: fmt.Sprintf("The setup request to %s does not work for each key.", step.Path), Line: "for: run", edit: inTurn(edits...), proof: doesTheSame,
-	}}
+	}
 }
 
 // redirect is the page to which the service has sent the request; nil for other answers.

@@ -18,6 +18,7 @@ type Replay struct {
 	replay.Recorded
 	StartCalls []string // see renew.Options
 	Advice     string   // sentences about what the replay may lack
+	LogsIn     bool     // a second server must be there to show whether the session is shared
 
 	// Difference is that of the last comparison; nil before the first. The check sets it.
 	Difference *replay.Difference

@@ -14,7 +14,7 @@ import (
 // LacksInPlace counts such stores and providers.
 func LacksInPlace(t Target) (n int) {
 	for _, f := range t.FoundStores() {
-		if attached, _ := habit.Of(t).InPlace.Load(f.Addr); attached && f.Store.ReplicaOf == "" {
+		if IsInPlace(t, f) {
 			n++
 		}
 	}
@@ -22,6 +22,12 @@ func LacksInPlace(t Target) (n int) {
 		n++
 	}
 	return n
+}
+
+// IsInPlace reports whether a found store is one of them.
+func IsInPlace(t Target, f Found) bool {
+	attached, _ := habit.Of(t).InPlace.Load(f.Addr)
+	return attached && f.Store.ReplicaOf == ""
 }
 
 // ChangesOnlyPlan reports whether the line for a found store would change neither what the processes get, nor the name

@@ -24,11 +24,12 @@ type Reloader struct {
 	// nothing open.
 	opened  []store.Checkpoint
 	brokers []*store.Named // no state has their messages
+	stores  []*store.Named // those that the start has shown
 }
 
 // NewReloader is for a testbed that has had no request yet. Without a recorded state, it reads all data.
 func NewReloader(ctx context.Context, b *Testbed) (_ *Reloader, err error) {
-	l := &Reloader{bed: b, first: b.options.recorded}
+	l := &Reloader{bed: b, first: b.options.recorded, stores: b.attached.All()}
 	for _, n := range b.attached.All() {
 		if store.As[store.Broker](n) != nil && store.As[store.Rewinder](n) != nil && l.cannotReload(n) {
 			l.brokers = append(l.brokers, n)
@@ -79,13 +80,16 @@ func (l *Reloader) cannotReload(n *store.Named) bool {
 }
 
 // Usable is false if the service has done something that the next route must see for itself, such as to dial a store
-// that its file lacks. It is also false if a worker could take a job of the next state unseen. l may be nil.
+// that the first data lack. It is also false if a worker could take a job of the next state unseen. l may be nil.
 func (l *Reloader) Usable() bool {
 	if l == nil {
 		return false
 	}
 	b := l.bed
-	return len(b.Target.FoundStores()) == 0 && b.guard.ViewError() == "" && b.attached.Jobs.Losing() == "" &&
+	isMissing := func(f target.Found) bool { return !target.IsInPlace(b.Target, f) }
+	isLate := func(n *store.Named) bool { return !n.Driver.Service && !slices.Contains(l.stores, n) }
+	return !slices.ContainsFunc(b.Target.FoundStores(), isMissing) && !slices.ContainsFunc(b.attached.All(), isLate) &&
+		b.guard.ViewError() == "" && b.attached.Jobs.Losing() == "" &&
 		!slices.ContainsFunc(b.attached.All(), l.cannotReload)
 }
 

@@ -76,11 +76,11 @@ func expectAtMost(t *testing.T, saved combined.Saved, starts, operations int) {
 
 func TestTheCostOfOneRoute(t *testing.T) {
 	dir := project(t, "testdata/payout", nil)
-	expectAtMost(t, count(t, dir, 0, curl("/payouts", `{"cents": 1}`, "npm", "start")...), 3, 120)
+	expectAtMost(t, count(t, dir, 0, curl("/payouts", `{"cents": 1}`, "npm", "start")...), 2, 120)
 }
 
 func TestTheCostOfARouteWithAJob(t *testing.T) {
-	expectAtMost(t, count(t, jobs(t), 0, curl("/orders", `{"amount": 900}`, "node", "bullmq.js", "web")...), 9, 170)
+	expectAtMost(t, count(t, jobs(t), 0, curl("/orders", `{"amount": 900}`, "node", "bullmq.js", "web")...), 8, 170)
 }
 
 func TestALostJobDoesNotWaitForTheSearch(t *testing.T) {
@@ -111,9 +111,7 @@ func TestAFailedCrashPointCountsOnlyWithTheLauncher(t *testing.T) {
 			must(0, os.Remove(filepath.Join(dir, "Procfile")))
 			saved := count(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
 			if exit == 1 {
-				// Three servers and two kills.
-				// Then come the servers and one kill with the shell; the whole stage would need two more.
-				expectAtMost(t, saved, 10, 170)
+				expectAtMost(t, saved, 2, 40) // the replay needs no start
 			}
 		})
 	}

@@ -8,6 +8,15 @@ import (
 )
 
 func TestSweepTheCostOfAnAPI(t *testing.T) {
+	const lastTier = 4
 	dir := project(t, "../../target/samples/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
-	expectAtMost(t, count(t, dir, 0), 6, 1300)
+	saved := count(t, dir, 0)
+	expectAtMost(t, saved, 5, 1300)
+	for _, s := range saved.Stages {
+		if s.Tier == lastTier {
+			saved.Cost.Starts -= s.Cost.Starts
+			saved.Cost.Operations -= s.Cost.Operations
+		}
+	}
+	expectAtMost(t, saved, 3, 900)
 }

@@ -87,6 +87,9 @@ func (p *Pool) targetFor(b *bed, n Needs) *target.Target {
 			return t
 		}
 	}
+	if b.user.route == p.route { // its file has got lines since, which changed nothing for the processes
+		return new(b.Target)
+	}
 	return nil
 }
 

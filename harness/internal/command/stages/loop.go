@@ -14,10 +14,11 @@ import (
 // each route comes first, and a test that is stopped has still looked at each.
 
 // inTiers calls play for each tier, and prints its line. play returns the result of all routes so far.
+// After a stop, the table says how far the test has come.
 func (t *Test) inTiers(ctx context.Context, play func(combined.Tier) combined.Result) (sofar combined.Result) {
 	for _, tier := range combined.Tiers {
 		sofar = play(tier)
-		isStopped := ctx.Err() != nil || t.o.Time > 0 && time.Since(t.began) >= t.o.Time // the table says how far it has come
+		isStopped := ctx.Err() != nil || t.err != nil || t.o.Time > 0 && time.Since(t.began) >= t.o.Time
 		if line := reports.NewCombined(sofar).TierLine(tier); line != "" && !isStopped {
 			t.tell(line)
 		}

@@ -67,8 +67,8 @@ func setUpOnce(r *refusal) []Repair {
 	return []Repair{onceUpTo(r.target, last)}
 }
 
-// SettingUpOnce is the repair for a rate limit that has refused a setup request after the check. If the request then
-// works only once, the next check lets the data go back. The result is nil without a setup for each key.
+// SettingUpOnce is the repair for a rate limit that has refused a setup request. If the request then works only
+// once, the next check lets the data go back. The result is nil without a setup for each key.
 func SettingUpOnce(t target.Target) []Repair {
 	steps := t.Steps(target.SetupForKey)
 	if len(steps) == 0 {

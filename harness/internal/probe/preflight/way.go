@@ -137,9 +137,18 @@ func (c *targetCheck) noteRanOut(why string) (noted bool) {
 	return c.repairs != nil
 }
 
-// noteLimit is noteRanOut for a request that has waited for a rate limit in vain.
+// noteLimit is noteRanOut for a request that has waited for a rate limit in vain. A setup request is first sent less often.
 func (c *targetCheck) noteLimit(err error) (noted bool) {
-	return errors.As(err, new(throttle.Error)) && c.Target.MayRewind() && c.noteRanOut(renew.Limits)
+	if !errors.As(err, new(throttle.Error)) || !c.Target.MayRewind() {
+		return false
+	}
+	if limit, _ := c.ops.Waits().Limits.Met(); limit.OfSetup && c.trials != nil {
+		if c.repairs = SettingUpOnce(c.Target); c.repairs != nil {
+			c.failed = true
+			return true
+		}
+	}
+	return c.noteRanOut(renew.Limits)
 }
 
 // noteScarce is noteRanOut for a number that the controls are using up.

@@ -90,7 +90,7 @@ func (g *stepGate) decide(ctx context.Context, s *step.Step) (*gate, wire.Action
 // pass takes note of a step that is never held.
 func (g *stepGate) pass(ctx context.Context, s *step.Step) {
 	switch r := g.stage.current.Load(); {
-	case s.Wait.ForWork && g.waitsForWork(senderForm(s)):
+	case s.Wait.ForWork && (g.waitsForWork(senderForm(s)) || g.stage.jobs.isOfLibrary(s)):
 	case r == nil:
 		g.stage.delay(ctx, "")
 	case s.Wait.ForWork && s.Caveat != "":

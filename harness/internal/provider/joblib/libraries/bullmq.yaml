@@ -24,8 +24,9 @@ records:
   - {name: 'XADD {{found}}:events', with: [event]}
 # Each script of a worker names the set of stalled jobs, or in 4 begins with the active ones. None that adds a job does.
 # Those that count or list jobs, as for metrics, name only the queue. A worker on the same connection would wait behind them.
+# An idle worker waits at the marker.
 steps: >-
-  ^EVAL.* {{found}}:stalled( |$)|^(EVAL\w*|RPOPLPUSH) ({{found}}:(wait|\S+:lock) )?{{found}}:active( |$)|^HM?SET {{found}}:meta$|^EVAL\w* {{found}}:$
+  ^EVAL.* {{found}}:stalled( |$)|^(EVAL\w*|RPOPLPUSH) ({{found}}:(wait|\S+:lock) )?{{found}}:active( |$)|^HM?SET {{found}}:meta$|^EVAL\w* {{found}}:$|^BZPOPMIN {{found}}:marker$
 # The score of a delayed job is its time in milliseconds, times 4096. A repeated job has the field rjk.
 # A retry has attempts in atm. 4 counts them in attemptsMade, but also those that have not failed.
 # 4 wakes a worker with an entry 0:TIME, which is no job. It goes only into an empty list, so it is at one of its ends.

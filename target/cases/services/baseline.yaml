@@ -4,10 +4,10 @@
 gifts: passed
 gifts-key-ignored-for-gifts: failed at-most-once replay-fidelity
 gifts-retry-charges-again: failed at-most-once
-gifts-stock-read-then-written: failed acked-durable serializable@compete
+gifts-stock-read-then-written: failed acked-durable@race serializable@compete
 late-commit-not-awaited: failed acked-durable
 queue: passed
-queue-job-not-locked: failed at-most-once
+queue-job-not-locked: failed at-most-once@explore serializable
 shop: passed
 shop-answer-saved-after-commit: failed acked-durable at-most-once replay-fidelity@stalled-worker zombie-fenced@stalled-worker
 shop-answer-saved-before-work: failed acked-durable
@@ -52,10 +52,10 @@ tickets-lock-outlived: failed acked-durable at-most-once
 tickets-new-key-for-charge: failed at-most-once
 wallet: passed
 wallet-answer-saved-after-commit: failed acked-durable at-most-once
-wallet-balance-read-then-written: failed acked-durable serializable@compete
+wallet-balance-read-then-written: failed acked-durable@race serializable@compete
 wallet-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 wallet-check-then-insert: failed acked-durable at-most-once replay-fidelity
-wallet-claim-without-unique: failed acked-durable at-most-once executed-not-refused replay-fidelity
+wallet-claim-without-unique: failed acked-durable at-most-once executed-not-refused@explore replay-fidelity
 wallet-commit-error-ignored: failed acked-durable
 wallet-debit-before-claim: failed at-most-once
 wallet-debit-outside-transaction: failed at-most-once

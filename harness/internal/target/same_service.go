@@ -28,6 +28,3 @@ func SameService(a, b Target) bool {
 	}
 	return reflect.DeepEqual(derived(a), derived(b))
 }
-
-// CountEndpoints counts those of the whole file, also for the target of one of its routes.
-func CountEndpoints(t Target) int { return len(t.declared) }

@@ -84,11 +84,8 @@ type Serving struct {
 	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
 	RequestTook time.Duration // under a new key
 	OtherStores bool          // it is connected to a store that the target file does not name
-	Premature   bool          // it has acknowledged or published before a commit
-	Calls       bool          // it has called another service
 	Stepless    bool          // it uses a store inside itself, or none
 	SilentStart bool          // a new server has sent nothing to a store before its first request
-	Polls       bool          // it has used its stores all the time while effects_within passed
 }
 
 // Work is what the controls of the check have changed, and how each change was judged.

@@ -13,7 +13,7 @@ import (
 
 func TestNoFieldIsLostWhenCalibrationsAreJoined(t *testing.T) {
 	full := Calibration{
-		Serving: Serving{Calls: true}, Way: &renewal.Way{}, Waits: operation.Waits{Effects: time.Second, NothingFollows: true},
+		Serving: Serving{Stepless: true}, Way: &renewal.Way{}, Waits: operation.Waits{Effects: time.Second, NothingFollows: true},
 		RefusesReplay: 409, Work: &Work{}, Check: &Check{}, Assumed: []string{"a"},
 		Explored: &Explored{}, OrderedAll: true, InProgress: []string{"b"}, LastingRefusals: []string{"c"},
 		Takeover: time.Second, ClaimsAge: true, KeepsWaiting: true, Recovered: time.Second, StruckAll: true, LosesSetup: true,

@@ -46,18 +46,12 @@ func Idle(ctx context.Context, r operation.Runner, like operation.Result) (rests
 	return rests, !hasSent()
 }
 
-// Polls gives the latest operation its time, and reports whether the service has looked for work all the while.
-func Polls(ctx context.Context, r operation.Runner) (polls bool, _ error) {
-	const parts = 4
+// GiveTime lets the latest operation do all its work.
+func GiveTime(ctx context.Context, r operation.Runner) error {
 	r.Await(ctx, wait.Queues())
-	polls = r.Traits().AwaitsEffects
-	hasSent := testbed.HasSent(r.Testbed())
-	for range parts {
-		if err := service.Pause(ctx, r.Traits().Effects/parts); err != nil {
-			return false, err
-		}
-		polls = hasSent() && polls
+	if err := service.Pause(ctx, r.Traits().Effects); err != nil {
+		return err
 	}
 	r.Await(ctx, wait.NoLonger())
-	return polls, nil
+	return nil
 }

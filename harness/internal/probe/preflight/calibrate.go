@@ -3,7 +3,6 @@ package preflight
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
@@ -47,10 +46,7 @@ func (c *targetCheck) noteServing(context.Context) error {
 		StartTook:   bed.OpenTook(),
 		RequestTook: c.meter.Pace(bed).Request,
 		OtherStores: len(service.StoresInUse(bed)) > 0,
-		Premature:   bed.Premature(),
-		Calls:       slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 }),
 		Stepless:    len(bed.Attached().Unordered()) > 0 || testbed.Sent(bed) == 0,
-		Polls:       c.polls,
 		SilentStart: c.silentStart,
 	}})
 	return nil

@@ -269,7 +269,6 @@ type targetCheck struct {
 	mayDecide   bool // see Listener
 	scheduler   bool // Listener.HasScheduler
 	requiresKey bool // it has refused a request without one, so the controls need none
-	polls       bool // see Serving
 	silentStart bool // see Serving
 	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
 
@@ -490,7 +489,7 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
 	c.requiresKey = c.ops.Traits().AwaitsEffects && c.refusesWithoutKey(ctx) // it shares the wait that follows
-	if c.polls, err = measure.Polls(ctx, c.ops); err != nil {                // a worker may execute it again later
+	if err := measure.GiveTime(ctx, c.ops); err != nil {                     // a worker may execute it again later
 		return err
 	}
 	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.key, false)

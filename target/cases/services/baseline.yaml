@@ -4,7 +4,7 @@
 gifts: passed
 gifts-key-ignored-for-gifts: failed at-most-once replay-fidelity
 gifts-retry-charges-again: failed at-most-once
-gifts-stock-read-then-written: failed acked-durable@race serializable@compete
+gifts-stock-read-then-written: failed acked-durable@race serializable
 late-commit-not-awaited: failed acked-durable
 queue: passed
 queue-job-not-locked: failed at-most-once@explore serializable
@@ -52,7 +52,7 @@ tickets-lock-outlived: failed acked-durable at-most-once
 tickets-new-key-for-charge: failed at-most-once
 wallet: passed
 wallet-answer-saved-after-commit: failed acked-durable at-most-once
-wallet-balance-read-then-written: failed acked-durable@race serializable@compete
+wallet-balance-read-then-written: failed acked-durable@race serializable
 wallet-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 wallet-check-then-insert: failed acked-durable at-most-once replay-fidelity
 wallet-claim-without-unique: failed acked-durable at-most-once executed-not-refused@explore replay-fidelity

@@ -69,6 +69,10 @@ func complete(known string, got outcome, finish func(stages []string) []string) 
 	return strings.Join(append([]string{got.word}, words...), " ")
 }
 
+// endAtPairs are the mistakes that a race of two different requests shows first. That ends the test, so the defaults
+// must fail serializable, and a named stage must fail the expected check.
+var endAtPairs = []string{"wallet-balance-read-then-written", "gifts-stock-read-then-written", "queue-job-not-locked"}
+
 func TestEachMistakeRequiresTheCheckThatNamesIt(t *testing.T) {
 	known := readBaseline(t)
 	failure := regexp.MustCompile(`^failed( [\w-]+(@[\w-]+)?)+$`)
@@ -80,6 +84,10 @@ func TestEachMistakeRequiresTheCheckThatNamesIt(t *testing.T) {
 			}
 		case !failure.MatchString(line):
 			t.Errorf("%s has %q; want a failure without an optional check", s.name(), line)
+		case slices.Contains(endAtPairs, s.name()):
+			if !slices.Contains(strings.Fields(line), "serializable") || !strings.Contains(line, " "+s.Expect+"@") {
+				t.Errorf("%s has %q; the defaults must fail serializable, and a stage %s", s.name(), line, s.Expect)
+			}
 		case !slices.Contains(strings.Fields(line), s.Expect):
 			t.Errorf("%s has %q; the defaults must fail %s", s.name(), line, s.Expect)
 		}

@@ -22,18 +22,25 @@ require('./server')`
 
 const dialledOrder = "curl localhost:8080/orders -H Idempotency-Key:1 -d a=1"
 
-// exploreBelowShell returns the saved file, and counts the starts with and without the shell.
-func exploreBelowShell(t *testing.T, source string, env ...string) (saved string, whole, direct int) {
+// dialledWithStart makes a project with the service of testdata/dialled, and a file start.js.
+func dialledWithStart(t *testing.T, start string) (dir string) {
 	t.Helper()
-	dir, starts := t.TempDir(), t.TempDir()
+	dir = t.TempDir()
 	if out, err := exec.Command("cp", "testdata/dialled/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for name, text := range map[string]string{"schema.sql": dialledTable, "start.js": countedStart} {
+	for name, text := range map[string]string{"schema.sql": dialledTable, "start.js": start} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+	return dir
+}
+
+// exploreBelowShell returns the saved file, and counts the starts with and without the shell.
+func exploreBelowShell(t *testing.T, source string, env ...string) (saved string, whole, direct int) {
+	t.Helper()
+	dir, starts := dialledWithStart(t, countedStart), t.TempDir()
 	env = append([]string{"STARTS=" + starts, "TMPDIR=" + newBelongings(t).temp, "PWD=" + dir}, env...)
 	output, exit := runIn(t, dir, env, "test", source,
 		"--schema=schema.sql", "--downloads=false", "--only=explore", "--parallel=1", "--time=1h", "--allow", starts,

@@ -4,7 +4,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -48,15 +47,7 @@ func TestAServerThatRunsOnceInAFolderGetsItsOwnViewUnlessRequestsNeedFiles(t *te
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			dir, starts := t.TempDir(), t.TempDir()
-			if out, err := exec.Command("cp", "testdata/dialled/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
-			}
-			for name, text := range map[string]string{"schema.sql": dialledTable, "start.js": onceInAFolder} {
-				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
+			dir, starts := dialledWithStart(t, onceInAFolder), t.TempDir()
 			env := []string{"STARTS=" + starts, "TMPDIR=" + newBelongings(t).temp, c.env}
 			output, exit := runIn(t, dir, env, "test", "--curl="+dialledOrder, "--schema=schema.sql", "--downloads=false",
 				"--only=explore", "--parallel=1", "--time=1h", "--allow", starts, "--", "node", "start.js")

@@ -29,8 +29,25 @@ var rivalsProbe = Probe{Kind: ordersProbe.Kind, Judge: judgeOrders, Plan: func(t
 		return nil, nil
 	}
 	starts := func(calibration.Calibration) bool { return t.whyNotStarted() == "" }
-	return []Stage{{Name: Compete, Demand: Crashes, Run: t.compete, LeftOut: t.whyNotStarted(), Follows: "check", Joins: starts}}, nil
+	first := Stage{Name: Compete, Demand: Crashes, Run: t.compete, LeftOut: t.whyNotStarted(), Follows: "check", Joins: starts}
+	if !t.splitsPairs() {
+		return []Stage{first}, nil
+	}
+	second := first
+	second.Name, second.Needs = combined.AllPairs, Compete
+	return []Stage{first, second}, nil
 }}
+
+// splitsPairs reports whether the unlikely pairs of this route wait for the likely pairs of the others.
+func (t *Test) splitsPairs() bool { return t.Short && t.Route.Title != "" }
+
+func (t *Test) partOfPairs(turn Turn) compete.Part {
+	second := turn.StageName == combined.AllPairs
+	return compete.Part{
+		First: t.splitsPairs() && !second, Second: second, HasLimit: turn.Known.HasLimit,
+		SharesRow: slices.ContainsFunc(turn.Known.Effects(), func(e duty.Effect) bool { return e.Updated != "" }),
+	}
+}
 
 func (t *Test) competes() bool {
 	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
@@ -41,6 +58,8 @@ func (t *Test) owesFully(kind duty.Kind) bool {
 	return t.owesAll() && !slices.Contains(t.Target.Untested, string(kind))
 }
 
+const noPair = "no other request succeeds on the same rows"
+
 var errNoWork = errors.New("the check has not shown which changes are work")
 
 func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
@@ -50,6 +69,7 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	}
 	rivals := exploration.Competition{NotWork: notWork(work.Ledger), Check: effect.Classify(work.Facts)}
 	rivals.Route, rivals.Rivals, rivals.Usage = t.Route.Title, t.Route.Rivals, t.usage(turn.Known)
+	rivals.Part = t.partOfPairs(turn)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
 	rivals.Itself = repeats || !way.Identical
 	if !rivals.Itself && t.Route.Another != nil {
@@ -69,7 +89,9 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 		return leftOut("the request changes nothing that is compared"), nil
 	case way.Restarts:
 		return leftOut(duty.Restarts.Why()), nil
-	case !rivals.Itself && len(rivals.Rivals) == 0 && !rivals.Varies && !raises:
+	case rivals.IsEmpty() && rivals.Itself:
+		return leftOut(noPair), nil
+	case rivals.IsEmpty():
 		return leftOut("the request cannot be sent as another operation"), nil
 	}
 	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithCompetition(t.exploreOptions(turn), rivals), turn))
@@ -79,17 +101,18 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn) / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
 	search = t.counted(search, shortBudget/3)
-	result, shown, err := exploration.Compete(ctx, x, search)
+	result, found, err := exploration.Compete(ctx, x, search)
+	turn.Learn(calibration.Calibration{HasLimit: found.HasLimit})
 	if result.Schedules == 0 && err == nil {
-		out := leftOut("no other request succeeds on the same rows")
-		out.NotChecked, out.Shown = result.NotChecked, shown
+		out := leftOut(noPair)
+		out.NotChecked, out.Shown, out.Gaps = result.NotChecked, found.Shown, service.Redact(t.Target, found.Gaps)
 		out.tick(duty.Pair, !rivals.Itself && rivals.RacedElsewhere())
 		return out, clean()
 	}
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
 	result.Reproduce = result.Command
-	out := Outcome{Stage: combined.Stage{Orders: &result, Shown: shown}}
+	out := Outcome{Stage: combined.Stage{Orders: &result, Shown: found.Shown}}
 	out.Gaps = service.Redact(t.Target, exploration.Gaps(x))
 	out.tick(duty.Pair, out.hasPlayed() && ctx.Err() == nil)
 	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))

@@ -9,7 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
-// A short test runs two stages in two parts each. This file joins those parts.
+// A short test runs some stages in two parts each. This file joins those parts.
 
 // repeatsOtherPart reports whether a finding adds nothing to one of the other part of its stage.
 func (f Finding) repeatsOtherPart(g Finding) bool {

@@ -99,7 +99,7 @@ func (r *round) concludeCheck(ctx context.Context, check *turn) {
 // leaveOutDuplicates keeps the stages that a route needs which does its work again.
 func (r *round) leaveOutDuplicates() {
 	for n := 1; n < len(r.stages); n++ {
-		if s := &r.stages[n]; !slices.Contains([]string{probe.Compete, probe.Flow, probe.Timers}, s.Name) {
+		if s := &r.stages[n]; !slices.Contains([]string{probe.Compete, probe.Flow, probe.Timers}, combined.Whole(s.Name)) {
 			s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
 		}
 	}

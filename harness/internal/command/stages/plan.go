@@ -16,12 +16,15 @@ import (
 )
 
 // order has the stages of each tier. They find the most mistakes first, and one testbed can serve them all: no traffic
-// precedes a stage that holds steps. A stage that is not listed comes last.
+// precedes a stage that compares steps with the controls. A stage that is not listed comes last.
 var order = map[combined.Tier][]string{
 	combined.Duplicates: {"check", "pair", "webhooks", probe.Explore, probe.Flow},
-	combined.Failures:   {probe.CrashPoints, "fail-open"},
+	combined.Failures:   {probe.CrashPoints},
 	combined.Pairs:      {probe.Compete},
-	combined.Rest:       {combined.AllOrders, combined.Kills, "stalled-worker", probe.Variations, "answers", "race", "mismatch", "in-flight"},
+	combined.Rest: {
+		combined.AllOrders, "fail-open", combined.Kills, "stalled-worker",
+		probe.Variations, "answers", "race", "mismatch", "in-flight", combined.AllPairs,
+	},
 }
 
 func tierOf(s probe.Stage) combined.Tier {

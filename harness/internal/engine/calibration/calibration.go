@@ -49,6 +49,9 @@ type Calibration struct {
 	KeepsWaiting    bool      // a duplicate was told to wait
 	LastingRefusals []string  // answers that a key has kept after its success
 
+	// HasLimit says that two different requests have raced with room for one.
+	HasLimit bool
+
 	// The crash points find these.
 	Struck       []string      // the names of the points that have run
 	StruckWork   []Sender      // whose steps those have struck
@@ -140,7 +143,8 @@ func (c Calibration) With(news Calibration) Calibration {
 		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,
 		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
 
-		Proved: union(c.Proved, news.Proved),
+		Proved:   union(c.Proved, news.Proved),
+		HasLimit: c.HasLimit || news.HasLimit,
 
 		Struck:       union(c.Struck, news.Struck),
 		StruckWork:   schedule.AddNew(slices.Clip(c.StruckWork), news.StruckWork...),

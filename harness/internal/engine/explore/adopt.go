@@ -63,7 +63,7 @@ func (s *Stage) adoptSteps(from *Stage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = s.seen.Union(from.seen)
-	s.limiting, s.inTurn = slices.Clone(from.limiting), from.inTurn
+	s.limiting, s.played = slices.Clone(from.limiting), from.played
 }
 
 func (s *shape) adopt(from *shape) {
@@ -81,26 +81,29 @@ func (s *Stage) wasPlayed(steps []namedStep) bool {
 	for _, step := range steps {
 		names = append(names, step.name)
 	}
-	return len(names) > 0 && slices.ContainsFunc(s.inTurn, func(played []string) bool { return slices.Equal(played, names) })
+	return len(names) > 0 && slices.ContainsFunc(s.played, func(played []string) bool { return slices.Equal(played, names) })
 }
 
-// noteInTurn keeps the steps of the last schedule without a preemption: those of a request, and of its duplicate.
-func noteInTurn(system System, t Trace) {
+// notePlayed keeps the steps that each request has taken in a schedule without a preemption, or in a likely race.
+func notePlayed(system System, t Trace, likely bool) {
 	staged, is := system.(stageSystem)
-	if !is || t.Preemptions() > 0 || waitsForJobs(system) {
+	if !is || t.Preemptions() > 0 && !likely || waitsForJobs(system) {
 		return
 	}
-	inTurn := make([][]string, len(staged.scenario.Actors))
-	for actor := range inTurn {
+	played := make([][]string, len(staged.scenario.Actors))
+	for actor := range played {
 		names := newPointNamer()
 		for _, taken := range t.Steps {
 			if step := taken.Step; step.Actor == actor {
 				step.Actor = 0 // as at a crash point
-				inTurn[actor] = append(inTurn[actor], names.take(step).name)
+				played[actor] = append(played[actor], names.take(step).name)
 			}
 		}
 	}
 	staged.stage.mu.Lock()
 	defer staged.stage.mu.Unlock()
-	staged.stage.inTurn = inTurn
+	if likely { // they are few
+		played = slices.Concat(staged.stage.played, played)
+	}
+	staged.stage.played = played
 }

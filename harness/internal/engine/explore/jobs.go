@@ -101,6 +101,7 @@ type findings struct {
 	ordered    bool            // jobs can be paused
 	within     time.Duration   // that work may take
 	all        []*Job          // those that do work come first, in the order of that work
+	askers     []string        // the kinds of processes that have asked a library for work
 	jobForms   map[string]bool
 	gaps       map[string]time.Duration // by key, the longest time until the next step; 0 if none came
 	expected   []string                 // forms that the work of one request commits

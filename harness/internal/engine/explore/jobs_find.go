@@ -124,7 +124,10 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 		s.keepPassing(s.onlyReads) // the request may send one of them itself
 		return err
 	}
-	j.locked(func() { j.keepWork(first, second) })
+	j.locked(func() {
+		j.keepWork(first, second)
+		j.noteAskers()
+	})
 	s.keepRelated()
 	if j.tail > 0 {
 		s.after = 2*j.tail + actsWithin

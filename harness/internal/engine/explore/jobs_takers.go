@@ -35,6 +35,24 @@ func (j *jobs) noteTaker(p *Process, form string) {
 	}
 }
 
+// noteLateTaker takes the first step of a transaction in any process. A server may begin to ask for jobs only after FindJobs,
+// and both servers of a race have requests. So no idle server would show that their kind runs the job. The caller holds mu.
+func (j *jobs) noteLateTaker(p *Process, form string) {
+	if j.ordered && !j.finding && !slices.Contains(j.askers, p.kind) {
+		j.noteTaker(p, form)
+	}
+}
+
+// noteAskers ends FindJobs. The caller holds mu.
+func (j *jobs) noteAskers() {
+	j.askers = nil
+	for _, p := range j.processes {
+		if p.asksForJobs {
+			j.askers = append(j.askers, p.kind)
+		}
+	}
+}
+
 // mayLackTaker reports whether a process asks a library for work, and its kind has not been seen to get any.
 func (j *jobs) mayLackTaker(seen workSeen) (may bool) {
 	j.locked(func() {

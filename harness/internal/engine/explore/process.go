@@ -147,6 +147,7 @@ func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked)
 		return o, nil
 	}
 	o.known = true
+	j.noteLateTaker(p, s.form)
 	c, entry := p.cycle, j.byEntry(p, s.form) != nil && !p.cycle.goesOnWith(s)
 	watched := c != nil && c.watched
 	if watched && j.finding && c.job.queues && !c.worked && !j.followed[c.entry] && j.idleForms[c.entry] {

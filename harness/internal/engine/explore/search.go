@@ -347,7 +347,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 	trace.Outcome = s.confirmed(ctx, trace)
 	s.noteWaiting(trace)
 	if s.opts.budget > 0 {
-		noteInTurn(s.system, trace)
+		notePlayed(s.system, trace, s.opts.likeliest)
 	}
 	r.Schedules++
 	r.Steps = max(r.Steps, len(trace.Steps))

@@ -86,7 +86,7 @@ type Stage struct {
 	mu       sync.Mutex                    // guards the following
 	seen     schedule.Footprint            // what all requests together touch, as far as it is known
 	touches  map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
-	inTurn   [][]string                    // see noteInTurn
+	played   [][]string                    // see notePlayed
 	strays   []string                      // forms; see isStray
 	limiting []string                      // forms of statements that set timeouts
 	opaque   []string                      // statements that may touch anything

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // This file measures how late the work of a request comes.
@@ -39,8 +40,10 @@ type LateWork struct {
 // request, and what changes late. The caller adds the result to its runner.
 func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen LateWork) {
 	o, t := r.Observer(), r.Testbed().Target
+	hasSent := testbed.HasSent(r.Testbed())
 	_ = service.Pause(ctx, service.Promptly) // the caller asks ctx
 	tail := r.EndWindow(ctx)
+	stayedSilent := r.Waits().Silent && !hasSent()
 	before := o.Model()
 	lacksWork := len(before.Controls().Missing) > 0
 	// Without evidence, nothing else would show that a worker is still to act.
@@ -48,7 +51,14 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	if before.Quiet(tail) && !before.NeedsCare() && !awaited && !s.Thorough && !s.Orphaned {
 		return seen
 	}
-	rests, silent := Idle(ctx, r, operation.Result{})
+	var rests []effect.Window
+	silent := stayedSilent && before.Quiet(tail) && !awaited && !s.Orphaned
+	if silent { // the watch after the first answer was the rest
+		rests = []effect.Window{{Kind: effect.Late, End: tail.End}}
+		o.AddControl(rests[0])
+	} else {
+		rests, silent = Idle(ctx, r, operation.Result{})
+	}
 	late := !o.Model().Quiet(rests[0]) || !o.Model().Quiet(tail)
 	awaited = awaited && !r.Testbed().FeedsItself()
 	hasWorker := service.CalledCompanions(r.Testbed()) < len(t.Companions)

@@ -50,8 +50,11 @@ func Vacate(ctx context.Context, bed *testbed.Testbed, waits Waits, timing *wait
 	r := newRunner(bed)
 	r.Expect(waits)
 	lag := wait.Tick
-	if timing != nil {
+	switch {
+	case timing != nil:
 		lag = timing.Lag
+	case waits.Silent:
+		lag = 0
 	}
 	err := r.work.AwaitEarlier(ctx, max(lag, r.data.Way().Lingers+wait.Moment), left)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 type Waits struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks; 0 if it lacks none
 	NothingFollows bool          // an answer promises work, and the longest wait has shown none
+	Silent         bool          // the service has sent and changed nothing for a Tick after its first answer
 	Sleeps         speed.Sleeps  // that are shortened
 
 	Allowance int              // the requests that a server process takes until its rate limit; 0 if none was met
@@ -29,6 +30,7 @@ func (w Waits) With(other Waits) Waits {
 	}
 	w.Effects = max(w.Effects, other.Effects)
 	w.NothingFollows = w.NothingFollows || other.NothingFollows
+	w.Silent = w.Silent || other.Silent
 	w.Allowance = ratelimit.Smaller(w.Allowance, other.Allowance)
 	w.Limits = cmp.Or(w.Limits, other.Limits)
 	w.Usual = cmp.Or(w.Usual, other.Usual)
@@ -41,14 +43,14 @@ func (w Waits) Complete(t target.Target) target.Target { return target.WithEffec
 func (r *runner) Waits() Waits {
 	expected := r.work.Expected()
 	return Waits{
-		Effects: expected.Effects, NothingFollows: expected.NothingFollows, Sleeps: r.speed.Sleeps,
+		Effects: expected.Effects, NothingFollows: expected.NothingFollows, Silent: expected.Silent, Sleeps: r.speed.Sleeps,
 		Allowance: r.rateLimit.Allowance, Limits: r.rateLimit.Watch, Usual: r.usual,
 	}
 }
 
 func (r *runner) Expect(news Waits) {
 	w := r.Waits().With(news)
-	r.work.Expect(wait.Expected{Effects: w.Effects, NothingFollows: w.NothingFollows})
+	r.work.Expect(wait.Expected{Effects: w.Effects, NothingFollows: w.NothingFollows, Silent: w.Silent})
 	r.rateLimit.Allowance, r.rateLimit.Watch = w.Allowance, w.Limits
 	r.speed.Sleeps = w.Sleeps
 	r.usual = w.Usual

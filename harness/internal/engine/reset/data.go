@@ -87,6 +87,5 @@ func (d *Data) Disallow(ctx context.Context) error {
 	if of == nil {
 		return nil
 	}
-	d.bed.Attached().Rewinder = nil
-	return of.Close(ctx)
+	return of.Detach(ctx)
 }

@@ -13,6 +13,12 @@ import (
 // nothing; the checks of the target file report it. The error says that new requests no longer get the answer that the
 // first one got. To learn that answer would turn each refusal into a success.
 func (r *Client) LearnAnswers(ctx context.Context, e *target.Endpoint) error {
+	return LearnAnswers(ctx, r, e, nil)
+}
+
+// LearnAnswers is that method for a caller that has the answers to a usual request of the first user and to its
+// repetition. Unless the service has other users, those save a key.
+func LearnAnswers(ctx context.Context, r *Client, e *target.Endpoint, earlier []Answer) error {
 	// Rows that name their operation leave no room for requests outside the plan, and positions are used up.
 	unplannedAllowed := r.Target.Evidence.By != target.ByOperation && !e.UsesPosition()
 	if r.Contract.Meanings.Undeclared != contract.ByControls || !unplannedAllowed || e.NoKey {
@@ -22,7 +28,7 @@ func (r *Client) LearnAnswers(ctx context.Context, e *target.Endpoint) error {
 		if !e.Has(kind) {
 			continue
 		}
-		if more, err := r.learnKind(ctx, e, kind); !more {
+		if more, err := r.learnKind(ctx, e, kind, earlier); !more {
 			return err
 		}
 	}
@@ -30,13 +36,19 @@ func (r *Client) LearnAnswers(ctx context.Context, e *target.Endpoint) error {
 }
 
 // learnKind sends a request and its repetitions under each of two keys. It reports whether other kinds need controls too.
-func (r *Client) learnKind(ctx context.Context, e *target.Endpoint, kind target.Kind) (more bool, err error) {
+func (r *Client) learnKind(ctx context.Context, e *target.Endpoint, kind target.Kind, earlier []Answer) (more bool, err error) {
 	users := r.Bed.Accounts.Users
 	first, withCookie := r.successes(ctx, e, kind, users[0], 3)
 	if len(first) == 0 {
 		return false, nil
 	}
-	second, _ := r.successes(ctx, e, kind, users[1%len(users)], 2)
+	var second []contract.Received
+	if kind == target.Usual && len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0 {
+		second = leadingSuccesses(e, earlier)
+	}
+	if len(second) == 0 {
+		second, _ = r.successes(ctx, e, kind, users[1%len(users)], 2)
+	}
 	if kind == target.Usual {
 		if err := cmp.Or(r.checkLikeFirst(e, first), r.checkLikeFirst(e, second)); err != nil {
 			return false, err
@@ -84,4 +96,15 @@ func (r *Client) successes(ctx context.Context, e *target.Endpoint, kind target.
 		withCookie = a.withCookie
 	}
 	return list, withCookie
+}
+
+func leadingSuccesses(e *target.Endpoint, answers []Answer) (list []contract.Received) {
+	for _, a := range answers {
+		if !contract.Success(a.Status) {
+			break
+		}
+		a.Received.Route = e.Name()
+		list = append(list, a.Received)
+	}
+	return list
 }

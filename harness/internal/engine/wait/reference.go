@@ -13,7 +13,7 @@ type reference struct{ *Work }
 func (w reference) Wait(ctx context.Context, _ Purpose, sent Sent) (Completion, error) {
 	w.awaitFreely(ctx, tracker.End{})
 	early := w.window.Changes(ctx)
-	worked := sent.Grew(early)
+	worked, hasSent := sent.Grew(early), w.hasSent()
 	f := w.Profile()
 	end := tracker.End{AtLeast: f.WorkWithin(), Changed: func() bool { return sent.Grew(w.window.Changes(ctx)) }}
 	if sent.Promised && !f.FeedsItself && f.Effects == 0 {
@@ -23,10 +23,14 @@ func (w reference) Wait(ctx context.Context, _ Purpose, sent Sent) (Completion, 
 	if seen.Last > 0 {
 		w.noteLag(seen.Last)
 	}
-	if end.First > 0 {
-		same := len(w.window.Changes(ctx).Changes) == len(early.Changes)
-		w.locked(func() { w.expected.NothingFollows = err == nil && worked && same })
-	}
+	same := err == nil && len(w.window.Changes(ctx).Changes) == len(early.Changes)
+	silent := same && !hasSent()
+	w.locked(func() {
+		w.expected.Silent = silent
+		if end.First > 0 {
+			w.expected.NothingFollows = worked && same
+		}
+	})
 	return Completion{}, err
 }
 

@@ -33,6 +33,7 @@ type Work struct {
 type Expected struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks
 	NothingFollows bool          // an answer promises work, and the longest wait has shown no work
+	Silent         bool          // the service has sent and changed nothing for a Tick after its first answer
 }
 
 // New follows a service whose changes show in a window.

@@ -47,9 +47,9 @@ func (r Result) duties() []duty.Duty {
 }
 
 // usualStage is the one that a duty needs; the zero value if the test lacks it. Of a stage in two parts it is the
-// second, unless neither part can reach that work.
+// second, unless the first has that duty or neither part can reach that work.
 func (r Result) usualStage(d duty.Duty) (usual Stage) {
-	needsBothParts := d.Kind != duty.DelayedJob && d.Kind != duty.Worker
+	needsBothParts := !slices.Contains([]duty.Kind{duty.Pair, duty.DelayedJob, duty.Worker}, d.Kind)
 	for _, s := range r.Stages {
 		if s.Name == d.Stage || needsBothParts && Whole(s.Name) == d.Stage {
 			usual = s

@@ -26,10 +26,11 @@ func (t Tier) String() string {
 	}[t]
 }
 
-// A short test leaves a part of two stages to its last tier, under these names.
+// A short test leaves a part of some stages to its last tier, under these names.
 const (
 	AllOrders = result.AllOrders
 	Kills     = result.Kills
+	AllPairs  = result.AllPairs
 )
 
 // Whole names the stage that does the work of a stage in a test that is not short. Target files and flags may use it for both.

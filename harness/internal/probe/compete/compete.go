@@ -30,6 +30,7 @@ type Options struct {
 	Varies  bool   // it cannot, but another value in it may make a new operation
 	MayVary bool   // the test may change a value of the request
 	Rivals  []Rival
+	Part    Part
 
 	RacesJobs         bool       // the jobs of two requests race too
 	DuplicatesAtLimit bool       // the request that reaches a limit gets duplicates
@@ -37,9 +38,29 @@ type Options struct {
 	Usage             duty.Usage // what the check has seen an execution use up
 }
 
+// Part divides the races between two stages. The first part has the pairs that change one row, where most harm is. The
+// second has the rest: pairs that only add rows, duplicates with more or less room, and other senders.
+type Part struct {
+	First, Second bool // neither, for a stage that plays all races
+
+	SharesRow bool // two operations of the main request change the same row
+	HasLimit  bool // the first part has raced them with room for one
+}
+
+// IsEmpty reports whether the options leave no trial.
+func (o Options) IsEmpty() bool {
+	return !o.hasRoom() && !o.hasRivals() && !o.hasItself() && !o.hasVariation()
+}
+
+func (o Options) hasRoom() bool      { return o.Stock != (duty.Stock{}) && !o.Part.First }
+func (o Options) hasRivals() bool    { return len(o.Rivals) > 0 && !o.Part.Second }
+func (o Options) hasItself() bool    { return o.Itself && (!o.Part.First || o.Part.SharesRow) }
+func (o Options) hasVariation() bool { return o.Varies && !o.Part.Second }
+
 // Outcome is what Run has found out beside the results of the races, which the Runner keeps.
 type Outcome struct {
 	duty.Shown
+	HasLimit   bool // see Part
 	Gaps       []duty.Gap
 	NotChecked []string
 }
@@ -47,24 +68,26 @@ type Outcome struct {
 // Run plays all races, up to the first finding.
 func Run(ctx context.Context, runner Runner, o Options) (Outcome, error) {
 	s := newSession(runner, o)
-	if o.Stock != (duty.Stock{}) {
+	if o.hasRoom() {
 		s.outcome.Room = s.duplicateWithRoom(ctx)
 	}
-	standsIn := s.raceRivals(ctx)
+	standsIn := o.hasRivals() && s.raceRivals(ctx)
 	switch {
 	case standsIn:
 		s.raceOperations(ctx, Trial{})
-	case o.Itself:
+	case o.hasItself() && o.Part.Second && o.Part.SharesRow:
+		s.resumePair(ctx)
+	case o.hasItself():
 		s.prepare(ctx, nil)
 		s.raceOperations(ctx, Trial{})
-	case o.Varies:
+	case o.hasVariation():
 		s.prepare(ctx, nil)
 		varied, found := s.findVariation(ctx)
 		if found {
 			s.raceOperations(ctx, varied)
 		}
 	}
-	if !o.Itself && !s.raced {
+	if !o.Itself && !s.raced && !o.Part.Second {
 		s.outcome.LockedFirst = s.totalsOnlyAddedTo(ctx)
 	}
 	return s.outcome, s.err

@@ -19,15 +19,38 @@ const manyOperations = 1024
 
 // raceRequests races two different requests with room for one. If there is no limit, they race from the usual data.
 func (s *session) raceRequests(ctx context.Context, pair Trial) {
+	pair, found := s.goToLimit(ctx, pair)
+	s.outcome.HasLimit = found
+	s.race(ctx, pair)
+	if s.opponent == nil && !(s.Part.First && s.Itself) {
+		s.varyPair(ctx, pair, found)
+	}
+}
+
+// resumePair goes on with two operations of the main request that the first part has raced.
+func (s *session) resumePair(ctx context.Context) {
+	pair, found := Trial{}, false
+	if s.Part.HasLimit {
+		pair, found = s.goToLimit(ctx, pair)
+	}
+	if s.Part.HasLimit && !found && s.DuplicatesAtLimit && s.goesOn(ctx) {
+		s.noteGap(duty.UnfinishedAtLimit, "")
+	}
+	s.varyPair(ctx, pair, found)
+}
+
+// goToLimit lets the later trials begin with room for one, if there is a limit. It returns the pair to race.
+func (s *session) goToLimit(ctx context.Context, pair Trial) (_ Trial, found bool) {
 	near, found := s.findRefusal(ctx, pair)
 	if found {
 		pair = s.beginAt(ctx, near)
 	}
-	s.race(ctx, pair)
-	if s.opponent != nil {
-		return
-	}
-	if found && s.DuplicatesAtLimit && !s.service.RefusesDuplicates {
+	return pair, found
+}
+
+// varyPair replaces the second request of a pair: with a duplicate of the first, and with one of another sender.
+func (s *session) varyPair(ctx context.Context, pair Trial, atLimit bool) {
+	if atLimit && s.DuplicatesAtLimit && !s.service.RefusesDuplicates {
 		s.duplicateAtLimit(ctx, pair)
 	}
 	if s.Itself && s.MayVary && !s.service.Stepless {

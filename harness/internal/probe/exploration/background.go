@@ -24,7 +24,7 @@ func (x *Exploration) findJobs(ctx context.Context, usual func() *effect.Model, 
 	if known := x.opts.explored; known != nil && x.hasQueuesOf(known.Stage) {
 		return x.jobs.Adopt(ctx, known.Jobs)
 	}
-	if (x.bed.Target.Idle || x.checked().Silent()) && !x.ops.Traits().DeclaresWork {
+	if (x.bed.Target.Idle || x.isSilent()) && !x.ops.Traits().DeclaresWork {
 		return nil
 	}
 	return x.jobs.FindJobs(ctx, probe, usual)
@@ -33,4 +33,13 @@ func (x *Exploration) findJobs(ctx context.Context, usual func() *effect.Model, 
 // hasWorkingJob reports whether the stage knows a job that does some work of the request.
 func (x *system) hasWorkingJob() bool {
 	return slices.ContainsFunc(x.stage.Jobs(), func(job *explore.Job) bool { return job.Works })
+}
+
+// isSilent reports whether the idle service has sent nothing in the check. One that has ended early has only watched the
+// first request.
+func (x *system) isSilent() bool {
+	if x.opts.series != nil && x.check() == nil {
+		return x.ops.Waits().Silent
+	}
+	return x.checked().Silent()
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
@@ -31,22 +30,22 @@ func WithCompetition(o ExploreOptions, c Competition) ExploreOptions {
 	return o
 }
 
-// Compete returns the joined results of all races, and what the other trials have shown about the duties.
-func Compete(ctx context.Context, x *Exploration, o explore.Options) (schedule.Result, duty.Shown, error) {
+// Compete returns the joined results of all races, and what the other trials have shown.
+func Compete(ctx context.Context, x *Exploration, o explore.Options) (schedule.Result, compete.Outcome, error) {
 	r := &trialRunner{x: x, search: o, own: x.partiesNamed(x.opts.Together)}
 	r.all = schedule.Result{
 		Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded,
 	}
 	err := r.checkQuota(ctx)
 	if err != nil {
-		return r.all, duty.Shown{}, err
+		return r.all, compete.Outcome{}, err
 	}
 	outcome, err := compete.Run(ctx, r, x.opts.rivals.Options)
 	r.all.NotChecked = schedule.AddNew(r.all.NotChecked, outcome.NotChecked...)
 	for _, g := range outcome.Gaps {
 		x.noteGap(&r.all, g)
 	}
-	return r.all, outcome.Shown, errors.Join(err, x.pins.ReleaseRows(ctx))
+	return r.all, outcome, errors.Join(err, x.pins.ReleaseRows(ctx))
 }
 
 // trialRunner implements compete.Runner.

@@ -157,6 +157,7 @@ type Exploration struct {
 
 	combination *requestGroup         // the requests that run together; nil without ExploreOptions.Together
 	explored    *calibration.Explored // nil for such requests
+	warmedPairs bool                  // some of those have opened the connections
 	left        bool                  // see leave
 }
 

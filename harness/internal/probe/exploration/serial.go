@@ -225,7 +225,7 @@ func (c *requestGroup) warmUp(ctx context.Context) error {
 	if _, err := c.end(ctx, nil); err != nil {
 		return err
 	}
-	c.warm = true
+	c.warm, c.x.warmedPairs = true, true
 	return nil
 }
 
@@ -233,7 +233,7 @@ func (c *requestGroup) warmUp(ctx context.Context) error {
 func (c *requestGroup) warmUps() int {
 	holdsKeys := func(n *store.Named) bool { return n.Driver.Keys }
 	switch x := c.x; {
-	case !x.isShort(), !x.lease.Used, x.lease.Unsettled:
+	case !x.isShort(), !x.warmedPairs && (!x.lease.Used || x.lease.Unsettled):
 		return warmUps
 	case slices.ContainsFunc(x.bed.Attached().All(), holdsKeys):
 		return 2

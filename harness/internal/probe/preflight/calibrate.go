@@ -89,7 +89,11 @@ func (c *targetCheck) finishCalibration(ctx context.Context) error {
 	before := c.fresh.Load()
 	endpoints := c.Target.AllEndpoints()
 	for i := range endpoints {
-		err = errors.Join(err, c.LearnAnswers(ctx, &endpoints[i]))
+		var earlier []service.Answer
+		if endpoints[i].Name() == c.endpoint.Name() {
+			earlier = []service.Answer{c.answer, c.again}
+		}
+		err = errors.Join(err, service.LearnAnswers(ctx, c.Client, &endpoints[i], earlier))
 	}
 	if err == nil && c.fresh.Load() == before { // the answers have needed no request
 		_, err = c.ops.Run(ctx, controls.Fresh(controls.WithClient(c.Client), 0))

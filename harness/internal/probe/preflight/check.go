@@ -2,30 +2,21 @@
 package preflight
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -264,13 +255,15 @@ type targetCheck struct {
 	controls    controls.Set
 	model       *effect.Model // of the controls; nil before them
 	invented    invented
-	answer      service.Answer
-	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
-	mayDecide   bool // see Listener
-	scheduler   bool // Listener.HasScheduler
-	requiresKey bool // it has refused a request without one, so the controls need none
-	silentStart bool // see Serving
-	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
+	answer      service.Answer // to the first request
+	again       service.Answer // to its repetition
+	reloaded    bool           // the servers have served other routes
+	calibrates  bool           // the stages of a test follow, and send duplicates at once themselves
+	mayDecide   bool           // see Listener
+	scheduler   bool           // Listener.HasScheduler
+	requiresKey bool           // it has refused a request without one, so the controls need none
+	silentStart bool           // see Serving
+	tableless   bool           // the target file has no schema, and the database has no table, or not those of the evidence
 
 	triedSleeps bool // it has sent an operation at each speed
 }
@@ -305,312 +298,4 @@ func (c *targetCheck) ask(note CheckNote, q verdict.Question) {
 		return
 	}
 	c.asks(note.Kind, q)
-}
-
-// checkAddress checks that a running service listens.
-func (c *targetCheck) checkAddress(ctx context.Context) error {
-	if doubt := c.Bed.SchemaDoubt(); doubt != "" {
-		c.say(CheckNote{Unjudged, "not checked: the migrations: " + doubt})
-	}
-	if c.Target.Consumes() {
-		c.addSuccess("start: %s of %s, reading %s", service.Processes(len(c.Bed.Replicas)), strings.Join(c.Target.Start.Command, " "), c.Target.Message.Queue)
-		return nil
-	}
-	if !c.Target.Running() {
-		c.addSuccess("start: %s of %s ready on %s", service.Processes(len(c.Bed.Replicas)), strings.Join(c.Target.Start.Command, " "), strings.Join(c.Bed.URLs(), ", "))
-		c.addNetwork()
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, service.AskWithin)
-	defer cancel()
-	for n, base := range c.Bed.URLs() {
-		u, err := url.Parse(base)
-		if err != nil {
-			return err
-		}
-		port := cmp.Or(u.Port(), map[string]string{"https": "443"}[u.Scheme], "80")
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), port))
-		if err != nil {
-			return fmt.Errorf("%w: %s: url[%d]: %w; start the service, or correct url", testbed.ErrUnreachable, c.Target.File(), n, err)
-		}
-		c.addSuccess("url[%d]: something listens at %s", n, base)
-		_ = conn.Close() // nothing was sent on it
-	}
-	return nil
-}
-
-// readAlways checks that the team's own queries return no row before the first request.
-func (c *targetCheck) readAlways(ctx context.Context) (err error) {
-	if c.live.Always, err = service.ReadAlwaysAtStart(ctx, c.Bed.EvidenceDSN(), c.Target); err != nil {
-		return err
-	}
-	for _, q := range c.live.Always {
-		if q.Count > 0 {
-			c.say(CheckNote{Unjudged, fmt.Sprintf("always.%s will not be judged: it returns a row already: %s; correct the query, or the data", q.Name, q.First())})
-		} else {
-			c.addSuccess("always.%s: returns no row", q.Name)
-		}
-	}
-	return nil
-}
-
-// readEvidence checks that the sources can be read, and show nothing for a key that was never sent.
-func (c *targetCheck) readEvidence(ctx context.Context) error {
-	if file := c.Target.Evidence.File; file.Path != "" && !file.Stdout() {
-		return nil // the first request creates a log that is not there yet
-	}
-	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.Target.Key.NewKey(), false)
-	if evidence.TableMissing(err) && !c.Target.HasSchema() {
-		c.tableless = true
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	for _, name := range c.Target.Evidence.Sources() {
-		if counts[name] != 0 {
-			c.addFailure("evidence.%s: shows %d executions for a key that was never sent", name, counts[name])
-			return nil
-		}
-		c.addSuccess("evidence.%s: answers, and shows nothing for a key that was never sent", name)
-	}
-	return nil
-}
-
-// sendFirst sends one request to each process, and looks for the first of them in the evidence. A single process that the
-// test has started gets two, since a request may work only once.
-func (c *targetCheck) sendFirst(ctx context.Context) error {
-	bases := c.Bed.URLs()
-	if len(bases) == 1 && !c.Target.Running() && !c.Target.Consumes() {
-		bases = append(bases, bases[0])
-	}
-	if c.ops.Traits().Exclusive { // only the last request stays, and its repetition goes to the first process
-		slices.Reverse(bases)
-	}
-	for n, base := range bases {
-		key, a, refused := c.sendFresh(ctx, base, n > 0)
-		if refused != nil {
-			return c.noteRefusal(ctx, refused)
-		}
-		if n == 0 || c.ops.Traits().Exclusive {
-			c.key, c.answer = key, a
-			if steps := len(c.Target.Setup); steps > 0 && n == 0 {
-				c.addSuccess("setup: %d request(s) were answered, and have every value that is saved", steps)
-			}
-		}
-		if c.Target.Consumes() {
-			c.addSuccess("message: it was %s by process %d", a, n+1)
-			continue
-		}
-		c.addSuccess("request: %s %s at %s was answered %s", c.endpoint.Method, c.endpoint.Path, base, a)
-	}
-	counts, late, err := c.CountExecutions(ctx, c.endpoint, c.key, true)
-	if err != nil {
-		return err
-	}
-	if why := c.CheckCounts(ctx, c.endpoint, counts, c.key); why != "" {
-		doubled, err := c.ExplainExtraRows(ctx, c.endpoint, c.key)
-		if !doubled {
-			c.addFailure("%s", why)
-		}
-		return err
-	}
-	if late > 0 {
-		c.ops.Adopt(wait.Timing{LateEvidence: true})
-		if late, err = c.measureLateness(ctx, late); err != nil {
-			return err
-		}
-		if c.calibrates {
-			c.ops.Expect(operation.WaitsFor(c.ops.Testbed().Target, late))
-		}
-		if why := operation.CheckLateness(c.ops, late); why != "" {
-			c.ask(CheckNote{Fails, why}, verdict.Question{
-				Kind: verdict.LateWork, Text: fmt.Sprintf("The execution appeared %v after the %s.", late, c.Target.Words().Answer),
-				Fixes: []verdict.Fix{{If: "a queue or a job does the work", Field: "effects_within", Value: late.Enough().String()}},
-			})
-			return nil
-		}
-		c.addSuccess("effects_within: the executions of several requests appeared up to %v after their answers", late)
-	}
-	for _, name := range c.Target.Evidence.Sources() {
-		c.addSuccess("evidence.%s: shows the one execution", name)
-	}
-	return nil
-}
-
-// acceptsUnquotedKeys tells whether a request succeeds as soon as its key has no quotation marks.
-func (c *targetCheck) acceptsUnquotedKeys(ctx context.Context, base string) bool {
-	if c.Target.Key.Format != target.KeyQuoted {
-		return false
-	}
-	defer func(usual target.KeyFormat) { c.Target.Key.Format = usual }(c.Target.Key.Format)
-	c.Target.Key.Format = target.KeyUUID4
-	key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
-	if err != nil {
-		return false
-	}
-	a, err := c.Ask(ctx, base, c.endpoint, target.Usual, c.Bed.Accounts.Users[0], key)
-	return err == nil && contract.Success(a.Status)
-}
-
-// measureLateness sends more requests at once, and returns how late the latest execution was.
-func (c *targetCheck) measureLateness(ctx context.Context, longest service.Lateness) (service.Lateness, error) {
-	const requests = 5
-	late := make([]service.Lateness, requests)
-	group, ctx := errgroup.WithContext(ctx)
-	if c.ops.Traits().Exclusive {
-		group.SetLimit(1)
-	}
-	for i := range late {
-		group.Go(func() error {
-			key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
-			if err != nil {
-				return err
-			}
-			if _, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], key); err != nil {
-				return fmt.Errorf("%w: %w", testbed.ErrUnreachable, err)
-			}
-			_, found, err := c.CountExecutions(ctx, c.endpoint, key, true)
-			late[i] = found
-			return err
-		})
-	}
-	err := group.Wait()
-	return max(longest, slices.Max(late)), err
-}
-
-// sendAgain sends the first request once more, and checks whether it was executed again and whether the answer is what the contract says.
-func (c *targetCheck) sendAgain(ctx context.Context) error {
-	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], c.key)
-	if err == nil && c.isUndeclaredRefusal(a) && service.Pause(ctx, releasedWithin) == nil {
-		a, err = c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], c.key)
-	}
-	if err != nil {
-		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
-	}
-	c.requiresKey = c.ops.Traits().AwaitsEffects && c.refusesWithoutKey(ctx) // it shares the wait that follows
-	if err := measure.GiveTime(ctx, c.ops); err != nil {                     // a worker may execute it again later
-		return err
-	}
-	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.key, false)
-	if err != nil {
-		return err
-	}
-	for name, n := range counts {
-		if n > max(len(c.Doubled), c.Target.ExecutionsPerRequest(name, c.endpoint)) {
-			if !c.Target.ClientsChooseKeys() || c.Target.Evidence.By == target.ByKey { // no field is wrong: the rows have the key
-				c.suspect(suspicionOf("at-most-once", fmt.Sprintf("the same %s was executed again (evidence.%s shows %d)", c.Target.Words().Request, name, n)))
-				return nil
-			}
-			c.addFailure("key.header: the same request under the same key was executed again (evidence.%s shows %d): the service ignores the key in the %s; check key.in, key.header and key.format", name, n, c.Target.Key.In)
-			return nil
-		}
-	}
-	again := fmt.Sprintf("key: the same request again was answered %s", a)
-	if c.Target.Consumes() {
-		again = fmt.Sprintf("message: its duplicate was %s", a)
-	}
-	if len(counts) > 0 { // otherwise showEffects says what it has left
-		again += ", and left no second execution"
-	}
-	c.addSuccess("%s", again)
-	row, marker := c.Contract.Promise(contract.Repeated), c.Contract.Marker
-	switch same := a.Status == c.answer.Status; {
-	case c.Contract.MayRefuseDuplicates && a.Reading.Answer != contract.AnswerTryAgain:
-	case !c.Target.ClientsChooseKeys() && a.Reading.Answer == contract.AnswerTryAgain:
-		c.suspect(suspicionOf("recovers", "the sender repeats a duplicate until it gets a 2xx. A run will report this as a violation"))
-	case c.isUndeclaredRefusal(a):
-		c.askAboutRefusedRetry(a)
-	case row.Does == contract.Unstated && a.Status/100 == 4:
-		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
-	case row.Does == contract.Unstated:
-	case row.Does == contract.Refuses && !a.Fits(row):
-		c.addFailure("contract.replay: it %s, and the answer was %d; correct the row, or leave it out if the service replays", row, a.Received.Status)
-	case row.Does == contract.Replays && !contract.Success(a.Status) && c.Contract.Refuses(contract.OtherRequest, a.Status):
-		c.suspect(result.RefusedRetry(fmt.Sprintf("contract.replay: the retry was refused with %s, as a different request. The service probably compares a value that changes with each request. A run will report this as a violation", a)))
-	case row.Does == contract.Replays && !contract.Success(a.Status):
-		c.addFailure("contract.replay: the same request again was refused with %d; write contract.replay: {does: refuses, status: [%d]}", a.Received.Status, a.Status)
-	case row.Does == contract.Replays && len(row.Status) == 0 && !same:
-		c.addFailure("contract.replay: the first answer was %d and this is %d; write contract.replay: {does: replays, status: [%d]}", c.answer.Received.Status, a.Received.Status, a.Status)
-	case row.Does == contract.Replays && marker.Stated() && !a.Marked:
-		c.addFailure("contract.replay.marker: the replay lacks %s; write the header that it has, or none", contract.DescribeMarker(marker))
-	case marker.Stated() && c.answer.Marked:
-		c.addFailure("contract.replay.marker: the first answer has %s too, so it does not mark replays; write another header, or none", contract.DescribeMarker(marker))
-	case row.Does == contract.Replays && !marker.Stated() && !bytes.Equal(a.Body, c.answer.Body):
-		c.say(CheckNote{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
-	}
-	return nil
-}
-
-// releasedWithin is the time in which a service frees the lock of a key after its answer.
-const releasedWithin = time.Second
-
-// isUndeclaredRefusal reports whether a retry was refused, while the target file says nothing about retries.
-func (c *targetCheck) isUndeclaredRefusal(a service.Answer) bool {
-	isSilent := c.Contract.Promise(contract.Repeated).Does == contract.Unstated && !c.Contract.MayRefuseDuplicates
-	refuses := a.Reading.Answer == contract.AnswerRefused || a.Reading.Answer == contract.AnswerRejected
-	return isSilent && refuses && c.Contract.Meanings.Undeclared == contract.ByControls
-}
-
-func (c *targetCheck) askAboutRefusedRetry(a service.Answer) {
-	q := verdict.Question{
-		Kind: verdict.UndeclaredAnswer,
-		Text: fmt.Sprintf("the retry of a successful request got %d instead of the first answer. "+
-			"A client that has lost that answer must know that this means success.", a.Received.Status),
-		Fixes: []verdict.Fix{{
-			If: "finished keys get this answer on purpose", Field: "contract", Recommended: true,
-			Value: fmt.Sprintf("{replay: {does: refuses, status: [%d]}}", a.Status),
-		}},
-	}
-	if c.saysUsedUp(a) {
-		q.Text += " But a new request for which nothing is left gets the same answer. Look for the key before you check the limit."
-		q.Fixes[0].Recommended = false
-	}
-	c.ask(CheckNote{Conflicts, q.String()}, q)
-	c.learn(calibration.Calibration{RefusesReplay: a.Status})
-}
-
-// sendForEachUser sends one request for each user but the first.
-func (c *targetCheck) sendForEachUser(ctx context.Context) error {
-	for n, user := range c.Bed.Accounts.Users {
-		if n == 0 {
-			continue
-		}
-		key, err := c.NewKey(ctx, user)
-		if err != nil {
-			return err
-		}
-		a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, user, key)
-		if err != nil {
-			return fmt.Errorf("%w: users[%d]: %w", testbed.ErrUnreachable, n, err)
-		}
-		name := fmt.Sprintf("user %d", user.ID)
-		if n < len(c.Target.Users) {
-			name = cmp.Or(c.Target.Users[n].Name, name)
-		}
-		if !contract.Success(a.Status) {
-			c.addFailure("users[%d].headers: the service refused %s: %s", n, name, a)
-			return nil
-		}
-		c.addSuccess("users[%d]: %s is let in", n, name)
-	}
-	return nil
-}
-
-// sendOther sends a different body under the used key.
-func (c *targetCheck) sendOther(ctx context.Context) error {
-	row := c.Contract.Promise(contract.OtherRequest)
-	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.ops.Traits().Exclusive { // then that key is gone
-		return nil
-	}
-	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Other, c.Bed.Accounts.Users[0], c.key)
-	switch {
-	case err != nil:
-		return fmt.Errorf("%w: other_body: %w", testbed.ErrUnreachable, err)
-	case !a.Fits(row):
-		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.mismatch: another body under the used key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.mismatch", a, row)})
-	default:
-		c.addSuccess("other_body: under the used key it was answered %s", a)
-	}
-	return nil
 }

@@ -23,6 +23,7 @@ var ErrNeedsNewProcesses = errors.New("the check needs new processes")
 
 // beginReloaded compares the replay again, also if an earlier check has found it faithful.
 func (c *targetCheck) beginReloaded() {
+	c.reloaded = true
 	if c.replay != nil {
 		c.replay.Difference = nil
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/keeper"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset/internal/checkpoint"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
@@ -25,14 +26,28 @@ type Rewinder struct {
 	bed   *testbed.Testbed
 	point *checkpoint.Checkpoint // nil before the first operation
 	sent  map[int]int64          // by each server when a rewind had started it
+
+	detached bool
+	rested   []*process.Process // have had their time to seed before an earlier checkpoint
 }
 
 // Attach gives a testbed its rewinder, unless it has one. A testbed for load gets none.
 func Attach(bed *testbed.Testbed) *Rewinder {
-	if Of(bed) == nil {
-		bed.Attached().Rewinder = &Rewinder{bed: bed, sent: map[int]int64{}}
+	r, _ := bed.Attached().Rewinder.(*Rewinder)
+	if r == nil {
+		r = &Rewinder{bed: bed, detached: true}
+		bed.Attached().Rewinder = r
 	}
-	return Of(bed)
+	if r.detached {
+		r.detached, r.sent = false, map[int]int64{}
+	}
+	return r
+}
+
+// Detach takes Attach back, and gives the checkpoint up.
+func (r *Rewinder) Detach(ctx context.Context) error {
+	r.detached = true
+	return r.Close(ctx)
 }
 
 // Of returns the rewinder of a testbed; nil if it has none.
@@ -41,6 +56,9 @@ func Of(bed *testbed.Testbed) *Rewinder {
 		return nil
 	}
 	r, _ := bed.Attached().Rewinder.(*Rewinder)
+	if r == nil || r.detached {
+		return nil
+	}
 	return r
 }
 
@@ -57,9 +75,24 @@ func (r *Rewinder) Keep(ctx context.Context) (err error) {
 	if err := r.Close(ctx); err != nil {
 		return err
 	}
-	r.awaitSilence(ctx, afterStart)
+	silence, running := afterStart, r.processes()
+	if len(running) > 0 && slices.Equal(running, r.rested) {
+		silence = moment + WayOf(r.bed).Lingers
+	}
+	r.awaitSilence(ctx, silence)
+	r.rested = running
 	r.point, err = checkpoint.Take(ctx, r.bed)
 	return err
+}
+
+// processes lists those that the test has started.
+func (r *Rewinder) processes() (all []*process.Process) {
+	for _, p := range slices.Concat(r.bed.Replicas, r.bed.Companions) {
+		if p.IsChild() {
+			all = append(all, p.Process())
+		}
+	}
+	return all
 }
 
 // Lacks names the stores that stay as they are.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -30,6 +32,8 @@ const (
 	testbedsPerCore = 2
 	// stagesOfRoute stands for the stages of a route that has no plan yet.
 	stagesOfRoute = 8
+	// leastCheck is how long each check waits for late work, however quick the other stages are.
+	leastCheck = wait.Tick + service.Promptly
 )
 
 func newPace(p *pool.Pool, o Options) *pace {
@@ -74,7 +78,7 @@ func (p *pace) noteStage(start time.Duration, usesOutside bool) {
 // noteResult expects each open stage to take as long as those so far.
 func (p *pace) noteResult(r combined.Result) {
 	var took time.Duration
-	ended, open := 0, 0
+	ended, open, checks := 0, 0, 0
 	for _, s := range r.Stages {
 		switch {
 		case s.NotRun == "" && s.Cost.Starts == 0:
@@ -82,6 +86,7 @@ func (p *pace) noteResult(r combined.Result) {
 			ended++
 		case s.NotRun == interrupted && s.Name == "check":
 			open += stagesOfRoute
+			checks++
 		case s.NotRun == interrupted:
 			open++
 		}
@@ -89,6 +94,7 @@ func (p *pace) noteResult(r combined.Result) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.left = took * time.Duration(open) / time.Duration(max(ended, 1))
+	p.left += time.Duration(checks) * leastCheck
 }
 
 // isExclusive reports whether two testbeds would meet in whatever the target file names outside of their own processes

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
@@ -252,6 +253,10 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, o
 	}
 	if err != nil || !stays {
 		return errors.Join(err, recording.Close(ctx))
+	}
+	bed := recording.Testbed()
+	if bed.Sealed() && len(bed.Replicas) > 0 && len(service.StoresInUse(bed)) == 0 { // so the first checks may run side by side
+		t.pace.noteStage(bed.OpenTook(), false)
 	}
 	*open = append(*open, openRecording{recording, o.Dir})
 	return recording.SaveLogs()

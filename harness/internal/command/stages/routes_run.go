@@ -28,6 +28,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	for i, turn := range turns {
 		turn.board, turn.Timers = b, places[i]
 	}
+	t.pace.noteResult(b.whole())
 	t.inTiers(ctx, func(tier combined.Tier) combined.Result {
 		shown.Phase(tier.String(), int64(len(turns)))
 		t.eachRoute(ctx, turns, tier, shown)

@@ -63,12 +63,13 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	awaited = awaited && !r.Testbed().FeedsItself()
 	hasWorker := service.CalledCompanions(r.Testbed()) < len(t.Companions)
 	expected := awaited && !late && (s.Promised || hasWorker || lacksWork)
-	if s.MayBeIdle && !late && !slices.ContainsFunc(o.Facts().Controls, hasChanges) && asksAboutLateWrite(ctx, r, before, s.Fresh) {
+	isIdle := s.MayBeIdle && !late && !slices.ContainsFunc(o.Facts().Controls, hasChanges)
+	if isIdle && asksAboutLateWrite(ctx, r, before, s.Fresh) {
 		return LateWork{}
 	}
 	watched := "a second"
 	if !r.Traits().Lags && (s.Thorough && !t.Running() || expected && s.Promised) {
-		waits := expected && !r.Waits().NothingFollows
+		waits := expected && !r.Waits().NothingFollows && !isIdle // an idle route has had that wait
 		lag := measureLag(ctx, r, s.Fresh, before, rests, waits)
 		late = late || lag > 0
 		if lag > wait.Tick/2 { // earlier work is awaited in any case

@@ -35,7 +35,7 @@ func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 	}
 	if c.idle != nil {
 		c.idle(cmp.Or(does, "changes nothing that the test can see; effects_within waits for later work"))
-		c.failed = true
+		c.failed, c.hasEnough = true, true // the recording has shown the same, so new processes would show no more
 		return true
 	}
 	mayShowMore := t.Running() || t.Consumes() || len(t.Evidence.Sources()) > 0 || len(t.Companions) > 0 ||

@@ -19,3 +19,7 @@ func Exposure(t target.Target) (unguarded string, kept []target.AddressVariable)
 	}
 	return unnamed.WhyUnguarded(t), kept
 }
+
+// GuidesSetup reports whether a target file is new enough for a test to show its set-up, and to ask before it runs
+// without the seal.
+func GuidesSetup(t target.Target) bool { return target.Has(t, target.GuidedSetup) }

@@ -60,6 +60,7 @@ run() { # EXAMPLE baseline|now [FLAG…]. Each program gets the newest version o
 	local program=$idemstorm version=$version sealed=true schema=(--schema schema.sql) command
 	read -ra command <command
 	if [ "$2" = baseline ] && [ "$baseline" = unsealed ]; then sealed=false; elif [ "$2" = baseline ]; then program=$released; fi
+	[[ $("$program" test --help) == *--strict* ]] || version=5
 	[[ $("$program" test --help) == *--listen* ]] || version=4
 	[[ $("$program" test --help) == *--thorough* ]] || version=3
 	case $1 in

@@ -175,7 +175,7 @@ func TestABrokenTargetIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"{path: /orders}", "{path: /orders, boddy: x}"},
 		{"  executions: SELECT id, key FROM orders\n", "  executions: [a, b]\n"},
 		{"name: shop", "name: shop\nkey: {format: uuid9}"},
-		{"name: shop", "name: shop\nversion: 6"},
+		{"name: shop", "name: shop\nversion: 7"},
 	})
 }
 

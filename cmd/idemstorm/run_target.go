@@ -115,7 +115,7 @@ func (t *targetFlags) load() (err error) {
 	for _, warning := range t.target.Warnings() {
 		warn(warning)
 	}
-	isInBlock := t.showsSetup && t.target.Version >= 4 && t.target.WantsSeal()
+	isInBlock := t.showsSetup && harness.GuidesSetup(t.target) && t.target.WantsSeal()
 	if !t.named && !isInBlock {
 		t.named = true
 		for _, process := range t.target.Project().NotRun {

@@ -32,6 +32,7 @@ type testFlags struct {
 	budget     time.Duration
 	all        bool
 	thorough   bool
+	strict     bool
 	parallel   int
 	only, skip []string
 	data       []string
@@ -85,6 +86,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringArrayVar(&f.data, "data", nil, dataUsage)
 	flags.DurationVar(&f.budget, "time", 0, fmt.Sprintf("limit for the whole test (default: %.0fm for each route, and as much for a recording)", stages.RouteTime.Minutes()))
 	flags.BoolVar(&f.all, "all", false, "go on after a stage has found doubled or lost work")
+	flags.BoolVar(&f.strict, "strict", false, "fail for a warning too: a wrong answer beside right data")
 	flags.BoolVar(&f.thorough, "thorough", false, "add all storms, outages and crash points, and really wait for claims to expire")
 	flags.IntVar(&f.parallel, "parallel", 0, "testbeds at a time (default: 1, and up to 2 for each core where their starts save time)")
 	flags.StringSliceVar(&f.only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")
@@ -192,7 +194,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	lines := progressWriter(show, cmd.OutOrStdout())
 	o := stages.Options{
 		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
-		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough, Export: f.export,
+		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough, Strict: f.strict, Export: f.export,
 		Progress: func(stage string) harness.Progress {
 			return f.progressOf(show, stage)
 		},

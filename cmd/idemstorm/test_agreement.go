@@ -35,13 +35,10 @@ func (f *curlFlags) agree(ctx context.Context, w io.Writer, why string) error {
 	return nil
 }
 
-// asksFromVersion is the first version of target files that no release has run without the question.
-const asksFromVersion = 4
-
 // agreeToFile asks before the first test of a loaded file on this machine: a colleague may have written it under the
 // seal. Loading has named the risk.
 func (f *testFlags) agreeToFile(ctx context.Context, w io.Writer) error {
-	if why, _ := harness.Exposure(f.target); why == "" || f.target.Version < asksFromVersion {
+	if why, _ := harness.Exposure(f.target); why == "" || !harness.GuidesSetup(f.target) {
 		return nil
 	}
 	if _, err := os.Stat(agreementFile(f.file)); err == nil || f.curl.getAgreement(ctx, w, f.file) {

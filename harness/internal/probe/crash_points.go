@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -32,7 +33,7 @@ func planCrashPoints(t *Test) ([]Stage, error) {
 		stages[0].Run, stages[0].Spares = t.tryFirstPoints, 0
 		stages = append(stages, kills)
 	}
-	if of := t.Target; (of.Version >= 4 || of.Rewind != "") && !of.Consumes() && !of.Running() { // a consumer gets outages
+	if of := t.Target; (target.Has(of, target.ShortTest) || of.Rewind != "") && !of.Consumes() && !of.Running() { // a consumer gets outages
 		stages = append(stages, Stage{Name: "fail-open", Demand: Crashes, Run: t.tryFailingLookups, Needs: CrashPoints})
 	}
 	return stages, nil

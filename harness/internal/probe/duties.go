@@ -65,7 +65,7 @@ func (t *Test) obstacles(known calibration.Calibration) (all []duty.Obstacle) {
 	return all
 }
 
-func (t *Test) owesAll() bool { return t.Target.Version >= 5 }
+func (t *Test) owesAll() bool { return target.Has(t.Target, target.AllDuties) }
 
 // owes reports whether the test has duties, and the user has not declined one.
 func (t *Test) owes(kind duty.Kind) bool {

@@ -88,7 +88,7 @@ func (t Target) WantsSeal() bool {
 	if t.Sealed != nil {
 		return *t.Sealed
 	}
-	return t.Version >= 3 && !t.Running()
+	return Has(t, Seal) && !t.Running()
 }
 
 // CommandLines are the commands of the service that the file names.

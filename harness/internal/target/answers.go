@@ -35,7 +35,7 @@ func (t Target) meanings() contract.Meanings {
 		Undeclared: contract.ByWords, Success: a.Success, Refusal: a.Refusal, TryAgain: a.TryAgain,
 		VaryingHeaders: a.VaryingHeaders, ReplayedHeaders: a.ReplayedHeaders, SuccessOrError: a.SuccessOrError,
 	}
-	if t.Version >= 2 {
+	if Has(t, NoGuesses) {
 		m.Undeclared = contract.ByControls
 	}
 	return m

@@ -2,7 +2,7 @@
 {{- range .Notes}}
 # Check {{.}}
 {{- end}}
-version: 5
+version: 6
 name: {{yaml .Name}}
 {{- if .URL}}
 url: [{{yaml .URL}}]   # with several processes, list them all

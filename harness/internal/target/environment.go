@@ -39,7 +39,7 @@ func decode(name, origin string, data []byte) (t Target, err error) {
 		if set, err = variables.FromFile(Target{file: origin, given: name}.path(head.EnvFile)); err != nil {
 			return t, specfile.Place(name, data, fileError("env_file", err))
 		}
-	} else if head.Version >= 2 {
+	} else if Variables.IsIn(head.Version) {
 		set = new(variables.Set)
 	}
 	var doubts []error

@@ -103,7 +103,7 @@ func (t Target) UsesSQL() bool {
 
 // WantsSCRAM says whether PostgreSQL should ask for SCRAM. Files of version 1 were written for a server that asks for
 // MD5, and keep it unless they require the other.
-func (t Target) WantsSCRAM() bool { return t.Version >= 2 || t.usesPlaceholder("scram-sha-256") }
+func (t Target) WantsSCRAM() bool { return Has(t, OwnRole) || t.usesPlaceholder("scram-sha-256") }
 
 // UsesMySQL says whether the service keeps data in MySQL.
 func (t Target) UsesMySQL() bool {

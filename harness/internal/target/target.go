@@ -218,7 +218,7 @@ type Admin struct {
 }
 
 // Version is the newest version of the file format that this program reads.
-const Version = 5
+const Version = 6
 
 // Load reads a target file.
 func Load(file string) (Target, error) {

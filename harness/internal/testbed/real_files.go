@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
 
@@ -16,7 +17,7 @@ import (
 // It does nothing for a target file of version 1 or 2 that asks for no seal.
 func (b *Testbed) listRealFiles(ctx context.Context) {
 	t := b.Target
-	if !t.WantsSeal() && t.Version < 3 {
+	if !t.WantsSeal() && !target.Has(t, target.Seal) {
 		return
 	}
 	if t.WantsSeal() {

@@ -43,7 +43,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 	fmt.Fprintf(&b, "## %s %s: %s\n\n| route | result |\n|---|---|\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
 	p := &terminal.Printer{Width: terminal.FileWidth}
 	for _, l := range v.Lines {
-		fmt.Fprintf(&b, "| %s %s | %s |\n", wording.Glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Story()))
+		fmt.Fprintf(&b, "| %s %s | %s |\n", l.Glyph(), escapeMarkdown(l.Title), escapeMarkdown(l.Story()))
 		p.Failures(l)
 	}
 	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(slices.Concat(v.SinceAccepted, v.Unnamed, v.Coverage), "\n")); details != "" {

@@ -29,17 +29,21 @@ func sinceAccepted(accepted []target.Accepted, judged combined.Verdict) (lines [
 	return lines
 }
 
-// newJudgedRow shows the accepted findings of a stage apart from the others, which may fail the same checks.
+// newJudgedRow keeps the failures, the warnings and the accepted findings of a stage apart, which may be of the same checks.
 func newJudgedRow(s combined.Stage, judged combined.StageVerdict, w contract.Words, folder string) StageRow {
 	row := newStageRow(s, judged, w, folder)
-	failing, accepted := judged, judged
-	failing.Findings = slices.DeleteFunc(slices.Clone(judged.Findings), func(f combined.Finding) bool { return f.Accepted != "" })
-	accepted.Findings = slices.DeleteFunc(slices.Clone(judged.Findings), func(f combined.Finding) bool { return f.Accepted == "" })
-	if len(failing.Findings) == 0 || len(accepted.Findings) == 0 || s.Run != nil { // a run has one finding for each check
+	parts := []combined.StageVerdict{judged, judged, judged}
+	for i := range parts {
+		parts[i].Findings = slices.DeleteFunc(slices.Clone(judged.Findings), func(f combined.Finding) bool {
+			return i != slices.Index([]bool{f.Accepted == "" && !f.Warning, f.Warning, true}, true)
+		})
+	}
+	parts = slices.DeleteFunc(parts, func(part combined.StageVerdict) bool { return len(part.Findings) == 0 })
+	if len(parts) < 2 || s.Run != nil { // a run has one finding for each check
 		return row
 	}
 	row.Findings = nil
-	for _, part := range []combined.StageVerdict{failing, accepted} {
+	for _, part := range parts {
 		row.Findings = append(row.Findings, newStageRow(withOnly(s, part.Findings), part, w, folder).Findings...)
 	}
 	return row
@@ -49,7 +53,7 @@ func newJudgedRow(s combined.Stage, judged combined.StageVerdict, w contract.Wor
 func withOnly(s combined.Stage, findings []combined.Finding) combined.Stage {
 	isOther := func(v schedule.Violation) bool {
 		return !slices.ContainsFunc(findings, func(f combined.Finding) bool {
-			return f.Invariant == v.Invariant && f.Harms == v.Harms && f.Pair == v.Pair
+			return f.Invariant == v.Invariant && f.Harms == v.Harms && f.Pair == v.Pair && f.OfAnswer == v.OfAnswer
 		})
 	}
 	filter := func(list *[]schedule.Violation) { *list = slices.DeleteFunc(slices.Clone(*list), isOther) }

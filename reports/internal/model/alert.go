@@ -21,12 +21,13 @@ type Alert struct {
 	File      string // the place in the code, or else the target file, with slashes; "" for the bundled server
 	Line      int    // in File; 0 if it is not known
 	Accepted  bool   // the target file knows it, so it is only a warning
+	Warning   bool   // only an answer is wrong
 	Route     string // of a test
 	Harms     string // tells apart the alerts of one invariant and route, and is the same in each test
 }
 
 func LevelOf(a Alert) string {
-	if a.Accepted {
+	if a.Accepted || a.Warning {
 		return "warning"
 	}
 	return "error"
@@ -93,7 +94,10 @@ func (v Test) Alerts() (alerts []Alert) {
 		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce)
 		a.Route, a.Harms, a.Line = v.Request, f.harms, lineOfRoute(v.Target, v.Request)
 		a = a.at(f.Places)
-		a.Accepted = f.Accepted != ""
+		a.Accepted, a.Warning = f.Accepted != "", f.Warning
+		if a.Warning {
+			a.Text += "\n" + WhyWarning
+		}
 		if a.Accepted {
 			a.Text += "\nAccepted: " + f.Accepted
 		}

@@ -90,6 +90,6 @@ func addToList(lines []verdict.Fix, f verdict.Fix) []verdict.Fix {
 // ExplainedBy reports whether a stage that asks the question has also found such an event, as a failure.
 func (g QuestionGroup) ExplainedBy(findings []Finding) bool {
 	return slices.ContainsFunc(findings, func(f Finding) bool {
-		return f.Accepted == "" && f.Checks[0] == events[g.Owner].check && slices.Contains(g.Stages, f.Stages[0])
+		return f.Fails() && f.Checks[0] == events[g.Owner].check && slices.Contains(g.Stages, f.Stages[0])
 	})
 }

@@ -45,6 +45,7 @@ type Finding struct {
 	tier            combined.Tier
 	Reproduce       string
 	Accepted        string // the reason
+	Warning         bool   // only an answer is wrong, and the test passes with it
 	Schedule        *ScheduleView
 	Rows            *rowPair
 	Log             []string
@@ -58,24 +59,32 @@ func (f Finding) sameAs(g Finding) bool {
 	if f.Minor() {
 		same = f.Title == g.Title
 	}
-	return same && slices.Equal(f.Checks, g.Checks) && f.Accepted == g.Accepted
+	return same && slices.Equal(f.Checks, g.Checks) && f.standsLike(g)
 }
 
 // staysOpenLike reports whether a key without a final answer adds nothing to a schedule that needs no fault for that.
 func (f Finding) staysOpenLike(g Finding) bool {
 	isNew := func(check string) bool { return !slices.Contains(g.Checks, check) }
-	return g.Schedule != nil && g.Checks[0] == "recovers" && f.Checks[0] == "recovers" && !slices.ContainsFunc(f.Checks, isNew) && f.Accepted == g.Accepted
+	return g.Schedule != nil && g.Checks[0] == "recovers" && f.Checks[0] == "recovers" && !slices.ContainsFunc(f.Checks, isNew) && f.standsLike(g)
+}
+
+// Fails is false for a warning, and for a finding that the target file accepts.
+func (f Finding) Fails() bool { return f.Accepted == "" && !f.Warning }
+
+// standsLike reports whether two findings count for the verdict in the same way.
+func (f Finding) standsLike(g Finding) bool {
+	return f.Accepted == g.Accepted && f.Warning == g.Warning
 }
 
 // Minor says that no work was doubled or lost by it.
 func (f Finding) Minor() bool {
-	return !slices.ContainsFunc(f.Checks, func(id string) bool { return !invariant.Minor(id) })
+	return f.Warning || !slices.ContainsFunc(f.Checks, func(id string) bool { return !invariant.Minor(id) })
 }
 
-// rank puts first doubled or lost work, then that at a place which may be a log, and last what is accepted.
+// rank puts first doubled or lost work, then that at a place which may be a log, and last warnings and what is accepted.
 func (f Finding) rank() int {
 	costly := f.Accepted == "" && !f.Minor()
-	return slices.Index([]bool{costly && f.Offer == (verdict.Fix{}), costly, f.Accepted == "", true}, true)
+	return slices.Index([]bool{costly && f.Offer == (verdict.Fix{}), costly, f.Fails(), f.Warning, true}, true)
 }
 
 // order puts doubled or lost work first among the findings of one rank. A lesser finding may come from an earlier stage.

@@ -26,8 +26,13 @@ func (v Routes) sharePairs() {
 	}
 }
 
-// OwnFailures are the findings of the route's own test that are not accepted, each once.
-func (l Route) OwnFailures() (list []Finding) {
+// OwnFailures are the findings by which the route's own test fails, each once.
+func (l Route) OwnFailures() []Finding { return l.distinct(Finding.Fails) }
+
+// Warnings are its wrong answers beside right data, each once.
+func (l Route) Warnings() []Finding { return l.distinct(func(f Finding) bool { return f.Warning }) }
+
+func (l Route) distinct(is func(Finding) bool) (list []Finding) {
 	if l.Own == nil {
 		return nil
 	}
@@ -35,7 +40,7 @@ func (l Route) OwnFailures() (list []Finding) {
 		same := func(g Finding) bool { // a wrong answer comes in each stage, but a race and a crash need their own fixes
 			return f.Harm() == g.Harm() && f.Rival == g.Rival && (f.order() > 0 || f.kind() == g.kind())
 		}
-		if f.Accepted == "" && !slices.ContainsFunc(list, same) {
+		if is(f) && !slices.ContainsFunc(list, same) {
 			list = append(list, f)
 		}
 	}

@@ -39,12 +39,14 @@ const (
 	unconfirmed
 	asking
 	unfinished
+	warned
 	passed
 	untested
 )
 
 var standingWords = []string{
-	failed: "failed", unconfirmed: "with an unconfirmed violation", asking: "with a question", unfinished: "unfinished", passed: "passed", untested: "not tested",
+	failed: "failed", unconfirmed: "with an unconfirmed violation", asking: "with a question", unfinished: "unfinished",
+	warned: "passed with a warning", passed: "passed", untested: "not tested",
 }
 
 // routeCell is the result of the stages of one kind.
@@ -175,6 +177,8 @@ func (l Route) says(repeats []string) (standing, string) {
 		return untested, "no verdict; the target file names it under untested"
 	case l.JustPassed():
 		return passed, "passed"
+	case l.Warns():
+		return warned, WordWarning + ": " + l.Warnings()[0].InShort()
 	case l.Own.Unconfirmed() != "":
 		return unconfirmed, l.Own.Unconfirmed()
 	}
@@ -232,12 +236,13 @@ func (l Route) NewCells() []routeCell {
 			note(kindOfStage(row.Name), row.Status)
 		}
 		for _, f := range row.Findings {
-			if f.Accepted == "" {
+			if f.Fails() {
 				note(f.kind(), verdict.Violated)
 			}
 		}
 	}
 	l.markAccepted(cells)
+	l.markWarnings(cells)
 	l.markUnfinished(cells)
 	return cells
 }

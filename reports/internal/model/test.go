@@ -116,7 +116,7 @@ func NewTest(r combined.Result, dir, folder string) Test {
 	})
 	if len(v.Findings) > 0 && v.Findings[0].Minor() { // a wrong answer that a plain retry gets needs no race to explain it
 		plain := slices.IndexFunc(v.Findings, func(f Finding) bool {
-			return f.Title == v.Findings[0].Title && f.Accepted == v.Findings[0].Accepted && f.kind() == kindRetries
+			return f.Title == v.Findings[0].Title && f.standsLike(v.Findings[0]) && f.kind() == kindRetries
 		})
 		v.Findings[0], v.Findings[max(plain, 0)] = v.Findings[max(plain, 0)], v.Findings[0]
 	}
@@ -228,10 +228,8 @@ func (v Test) title() string {
 		return wording.Sentence("; ", v.Findings[0].Title, v.aboutWork())
 	case v.Exit == verdict.ExitViolated:
 		return "A check failed"
-	case v.Exit == verdict.ExitHeld && len(v.Findings) > 0:
-		return "No violation found, except for " + wording.CountOf(len(v.Findings), "accepted finding", "accepted findings")
 	case v.Exit == verdict.ExitHeld:
-		return "No violation found"
+		return v.passedTitle()
 	case v.Unconfirmed() != "":
 		return seenNotConfirmed
 	case v.open != "":
@@ -320,19 +318,22 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 	for i := range row.Findings {
 		f := &row.Findings[i]
 		f.Stages, f.Accepted, f.Page = []string{s.Name}, acceptedReasons(judged.Findings, f.Checks), row.Page()
-		f.tier = s.Tier
+		f.tier, f.Warning = s.Tier, areWarnings(judged.Findings, f.Checks)
 		if f.Cause == "" {
 			f.Cause, f.Usual = NoCause, false
 		}
 		if f.Minor() && len(f.Log) == 0 {
 			f.Log = s.Log
 		}
-		if f.Minor() && f.Accepted == "" {
+		if f.Minor() && f.Fails() {
 			f.Offer = f.acceptance(w)
 		}
 	}
 	if row.Status == verdict.NotJudged && len(judged.Findings) > 0 {
 		row.Word = WordAccepted
+	}
+	if row.Status == verdict.Held && len(judged.Findings) > 0 {
+		row.Word = WordWarning
 	}
 	row.Word = cmp.Or(row.Word, wording.StatusWords[row.Status])
 	return row

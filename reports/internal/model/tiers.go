@@ -21,6 +21,7 @@ const (
 	tierAsks
 	tierUnfinished
 	tierAccepted
+	tierWarned
 	tierPassed
 	tierEmpty // it had nothing to run
 )
@@ -32,6 +33,7 @@ var tierWords = []struct{ only, one, many string }{
 	tierAsks:        {"a question is open", "has a question", "have a question"},
 	tierUnfinished:  {"unfinished", "is unfinished", "are unfinished"},
 	tierAccepted:    {"only accepted findings", "has only accepted findings", "have only accepted findings"},
+	tierWarned:      {"passed with a warning", "has a warning", "have a warning"},
 	tierPassed:      {only: "passed"},
 }
 
@@ -114,6 +116,8 @@ func (r StageRow) standing() tierStanding {
 		return tierUnfinished
 	case r.Word == WordAccepted, len(r.Suspected) > 0:
 		return tierAccepted
+	case r.Word == WordWarning:
+		return tierWarned
 	case r.Status == verdict.Held:
 		return tierPassed
 	}

@@ -19,7 +19,7 @@ func (f Finding) repeatsOtherPart(g Finding) bool {
 	}
 	isNew := func(check string) bool { return !slices.Contains(g.Checks, check) }
 	sameMistake := f.mistake == g.mistake || f.mistake == "" || g.mistake == ""
-	return sameMistake && f.Checks[0] == g.Checks[0] && !slices.ContainsFunc(f.Checks, isNew) && f.harms == g.harms && f.Accepted == g.Accepted
+	return sameMistake && f.Checks[0] == g.Checks[0] && !slices.ContainsFunc(f.Checks, isNew) && f.harms == g.harms && f.standsLike(g)
 }
 
 // addOfPart adds a finding, unless the other part of its stage has it too.

@@ -22,7 +22,7 @@ func routesSummary(v model.Routes, t Terminal, headline, last string) string {
 		printLines(v, p)
 	}
 	for _, l := range v.Lines {
-		if len(l.OwnFailures()) > 0 {
+		if len(l.OwnFailures())+len(l.Warnings()) > 0 {
 			p.Line("")
 			p.Failures(l)
 		}
@@ -87,7 +87,10 @@ func addRoute(v model.Test, s *Screenful) {
 	if len(l.OwnFailures()) > 0 {
 		s.force(func(p *Printer) { p.Failures(l) })
 	} else {
-		s.force(func(p *Printer) { p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+tried(l)) })
+		s.force(func(p *Printer) {
+			p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+tried(l))
+			p.Failures(l)
+		})
 	}
 	var accepted []string
 	for _, f := range v.Findings {
@@ -100,7 +103,8 @@ func addRoute(v model.Test, s *Screenful) {
 
 // tried says which kinds of stages have passed, and which have not. The duties of a pass say that better.
 func tried(l model.Route) string {
-	if v := l.Own; v.Exit == verdict.ExitHeld && len(v.Duties) > 0 && len(v.Findings)+len(v.Stages[0].Repeats) == 0 {
+	isAccepted := func(f model.Finding) bool { return f.Accepted != "" }
+	if v := l.Own; v.Exit == verdict.ExitHeld && len(v.Duties) > 0 && len(v.Stages[0].Repeats) == 0 && !slices.ContainsFunc(v.Findings, isAccepted) {
 		return "did its work at most once in all that was tried"
 	}
 	if open := wording.Sentence("; ", l.Own.Unconfirmed(), l.Own.Stopped()); open != "" {
@@ -144,24 +148,26 @@ func inTable(l model.Route) string {
 // routeSoFar writes the row of the route with the newest stage, in one line of any length.
 func (p *Printer) routeSoFar(r combined.Result) {
 	l := model.RouteSoFar(r)
-	p.Line(fmt.Sprintf("%s %-*s  %s", wording.Glyphs[l.Status], p.titleWidth(r.Routes), l.Title, wording.Sentence("; ", inTable(l), l.Stop)))
+	p.Line(fmt.Sprintf("%s %-*s  %s", l.Glyph(), p.titleWidth(r.Routes), l.Title, wording.Sentence("; ", inTable(l), l.Stop)))
 }
 
 func printLines(v model.Routes, p *Printer) {
 	widest := p.titleWidth(v.Routes)
 	for _, l := range v.Lines {
-		status := l.Status
+		style := statusStyles[l.Status]
 		if l.Own == nil {
-			status = verdict.NotJudged
+			style = statusStyles[verdict.NotJudged]
+		} else if l.Warns() {
+			style = yellow
 		}
-		head := fmt.Sprintf("%s %-*s  ", wording.Glyphs[status], widest, l.Title)
+		head := fmt.Sprintf("%s %-*s  ", l.Glyph(), widest, l.Title)
 		indent := strings.Repeat(" ", widest+4)
 		if utf8.RuneCountInString(head) > len(indent) {
-			p.Line(p.styleText(statusStyles[status], strings.TrimSpace(head)))
+			p.Line(p.styleText(style, strings.TrimSpace(head)))
 			head = indent
 		}
 		for _, line := range rowLines(l, p.Width-len(indent)) {
-			p.Line(p.styleText(statusStyles[status], head) + line)
+			p.Line(p.styleText(style, head) + line)
 			head = indent
 		}
 	}
@@ -179,21 +185,24 @@ func rowLines(l model.Route, width int) (lines []string) {
 }
 
 // Failures writes the worst finding of a route's own test, and each that it shares with another route. Any other harm
-// gets one line.
+// gets one line. Warnings follow in the same way.
 func (p *Printer) Failures(l model.Route) {
-	for i, f := range l.OwnFailures() {
+	for i, f := range slices.Concat(l.OwnFailures(), l.Warnings()) {
 		if i == 0 || f.Rival != "" {
 			p.failure(l.Title, f)
 		} else {
-			p.paragraph(red, "✗ ", "Also "+f.InShort())
+			p.heading(f, "Also "+f.InShort())
 		}
 	}
 }
 
 // failure says once what happened, why, how to mend it, and how to run it again.
 func (p *Printer) failure(route string, f model.Finding) {
-	p.paragraph(red, "✗ ", f.Heading(route))
+	p.heading(f, f.Heading(route))
 	p.explain(f, func() { p.steps(f) })
+	if f.Warning {
+		p.field("Warning", model.WhyWarning)
+	}
 	p.Command("  Run again    ", f.Reproduce)
 }
 

@@ -230,6 +230,8 @@ func addFindings(v model.Test, s *Screenful) {
 	for i, f := range v.Findings {
 		if f.Accepted != "" {
 			s.note(yellow, "Accepted: ", f.Failed()+": "+f.Accepted)
+		} else if f.Warning {
+			s.force(func(p *Printer) { p.finding(f) })
 		} else if i > 0 {
 			s.note(red, "✗ ", f.Title+": "+f.Failed())
 		} else if !s.FitFinding(f) {
@@ -300,7 +302,7 @@ func (p *Printer) gaps(lines []string, most int) {
 }
 
 func (p *Printer) finding(f model.Finding) {
-	p.paragraph(red, "✗ ", f.Title)
+	p.heading(f, f.Title)
 	p.told(f.Told())
 	p.list("Rows", f.Rows.FirstLines(p.Width-labelWidth))
 	p.field("Fault", f.Fault)
@@ -309,9 +311,22 @@ func (p *Printer) finding(f model.Finding) {
 	p.log(f.Log)
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))
-	p.field("Failed", f.Failed())
+	if f.Warning {
+		p.field("Warning", f.Failed()+". "+model.WhyWarning)
+	} else {
+		p.field("Failed", f.Failed())
+	}
 	p.field("Accepted", f.Accepted)
 	p.Command("  Run again    ", f.Reproduce)
+}
+
+// heading begins a finding with its mark.
+func (p *Printer) heading(f model.Finding, text string) {
+	if f.Warning {
+		p.paragraph(yellow, model.WarningGlyph+" ", text)
+		return
+	}
+	p.paragraph(red, "✗ ", text)
 }
 
 func (p *Printer) told(t model.Told) {

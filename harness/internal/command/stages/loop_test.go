@@ -75,7 +75,7 @@ func TestATestbedIsAddedOnlyIfItSavesMoreThanItsStart(t *testing.T) {
 		"--parallel 3":      {start: 8 * time.Second, asked: 3, want: 3},
 		"a shared store":    {start: time.Second, asked: 3, outside: true, want: 1},
 	} {
-		p := &pace{pool: pool.One(nil), asked: c.asked}
+		p := newPace(pool.One(nil), Options{Parallel: c.asked})
 		p.noteStage(c.start, c.outside)
 		p.noteResult(work)
 		if got := p.width(); got != c.want {

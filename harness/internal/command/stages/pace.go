@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"context"
 	"runtime"
 	"sync"
 	"time"
@@ -20,6 +21,7 @@ type pace struct {
 	asked int // by the user; 0 for no number
 
 	mu        sync.Mutex
+	most      int           // testbeds, unless the user has asked for a number
 	exclusive bool          // two testbeds would meet in something outside of them
 	start     time.Duration // of a testbed; 0 until a check has shown it
 	left      time.Duration // an estimate of the work of the open stages
@@ -28,7 +30,7 @@ type pace struct {
 const (
 	// worthStarts is how many times as long as its start a further testbed must save. It also needs warm-ups and memory.
 	worthStarts = 3
-	// testbedsPerCore bounds them, since a test waits for about half of its time.
+	// testbedsPerCore bounds them, since a test waits for about half of its time. See endChecks.
 	testbedsPerCore = 2
 	// stagesOfRoute stands for the stages of a route that has no plan yet.
 	stagesOfRoute = 8
@@ -37,7 +39,7 @@ const (
 )
 
 func newPace(p *pool.Pool, o Options) *pace {
-	return &pace{pool: p, asked: o.Parallel, exclusive: isExclusive(o.Target)}
+	return &pace{pool: p, asked: o.Parallel, most: testbedsPerCore * runtime.NumCPU(), exclusive: isExclusive(o.Target)}
 }
 
 // width is how many stages or routes may run at a time. With work of 120 s, a fourth testbed saves 120/3 - 120/4 = 10 s.
@@ -48,11 +50,21 @@ func (p *pace) width() int {
 		return 1
 	}
 	n := max(p.asked, 1)
-	for p.asked == 0 && p.start > 0 && n < testbedsPerCore*runtime.NumCPU() && p.left/time.Duration(n*(n+1)) >= worthStarts*p.start {
+	for p.asked == 0 && p.start > 0 && n < p.most && p.left/time.Duration(n*(n+1)) >= worthStarts*p.start {
 		n++
 	}
 	p.pool.Limit(n + 1) // some stages need a testbed of their own
 	return n
+}
+
+// endChecks follows the first tier of several routes, whose checks mostly wait. The other tiers keep the processors busy
+// with fewer testbeds, and each testbed grows as its servers work.
+func (p *pace) endChecks(ctx context.Context) error {
+	p.mu.Lock()
+	p.most = runtime.NumCPU() + 1
+	most := max(p.most, p.asked)
+	p.mu.Unlock()
+	return p.pool.KeepIdle(ctx, most)
 }
 
 // spare is how many more routes may begin while others only wait.

@@ -46,7 +46,7 @@ func (t *Test) plan() error {
 	o := t.o
 	t.known, t.round = new(calibration.Collector), nil
 	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
-	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, o.Target.Version >= 4 || o.Thorough || hasRoutes(o.Target)
+	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, target.Has(o.Target, target.ShortTest) || o.Thorough || hasRoutes(o.Target)
 	if t.route != nil {
 		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
 		t.shared.Seed += uint64(crc32.ChecksumIEEE([]byte(t.route.Title))) << 8 // a process may remember the keys of another route
@@ -75,7 +75,7 @@ func (t *Test) plan() error {
 func (t *Test) mayShortenSleeps() bool {
 	o := t.o
 	explores := !slices.Contains(o.Skip, "explore") && (len(o.Only) == 0 || slices.Contains(o.Only, "explore"))
-	return explores && !o.Thorough && o.Target.Version >= 3 && !o.Target.Running()
+	return explores && !o.Thorough && target.Has(o.Target, target.ShortSleeps) && !o.Target.Running()
 }
 
 // depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
@@ -85,7 +85,7 @@ func (t *Test) depth() combined.Depth {
 		return ""
 	case o.Thorough:
 		return combined.Thorough
-	case o.Target.Version >= 4:
+	case target.Has(o.Target, target.ShortTest):
 		return combined.Short
 	}
 	return ""

@@ -13,7 +13,7 @@ const (
 	server   = "start: {command: [serve]}\nrequest: {path: /pay}\n"
 	consumer = "start: {command: [sh]}\nschema: {command: [sh]}\nstores: {AMQP_URL: rabbitmq}\nmessage: {queue: in, body: '{{key}}'}\n"
 
-	shortStages = "check explore crash-points fail-open compete all-orders kills variations answers race"
+	shortStages = "check explore crash-points compete all-orders fail-open kills variations answers race"
 	longStages  = "in-flight storm errors outage crash"
 )
 
@@ -49,12 +49,12 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		want  string
 	}{
 		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages},
-		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points fail-open compete" + traffic + longStages + " timers"},
+		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points compete fail-open" + traffic + longStages + " timers"},
 		"version 3":      {"version: 3\n" + server, Options{}, "", "check explore crash-points" + traffic + longStages},
 		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
 		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
 		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},
-		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points fail-open compete all-orders kills stalled-worker variations answers race"},
+		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points compete all-orders fail-open kills stalled-worker variations answers race"},
 		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.stages) != c.want || test.depth() != c.depth {

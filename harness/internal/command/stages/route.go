@@ -49,7 +49,7 @@ func (r *routeTurn) check(ctx context.Context) {
 	t.o.Progress, t.o.Ended, t.o.Asked, t.o.Answer = nil, nil, nil, nil
 	if t.o.Target, err = r.prepare(); err == nil {
 		keyless := t.o.Target.Key.In == target.KeyInNone && !r.of.signed
-		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
+		r.MayRepeat = keyless && target.Has(t.o.Target, target.AsksAboutRepeats) && !r.of.In(t.o.Target.MustNotRepeat)
 		if (r.of.mayBeIdle || r.of.onlySession) && (r.MayRepeat || r.of.kept.MayBeIgnored) {
 			r.Idle = func(does string) {
 				if !t.lacksSomething() { // it may write to a store that the next round has

@@ -38,6 +38,9 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 		case tier == combined.Rest:
 			t.eachRoute(ctx, turns, lastWaits, &heldProgress{})
 		}
+		if tier == combined.Duplicates {
+			_ = t.pace.endChecks(ctx) // no result depends on a testbed that is no longer needed
+		}
 		return b.whole()
 	})
 }

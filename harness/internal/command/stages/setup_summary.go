@@ -46,7 +46,7 @@ func (t *Test) summary() *setupSummary {
 
 // openSummary returns a context whose testbeds give their notes to the block. Older target files keep their output.
 func (t *Test) openSummary(ctx context.Context) context.Context {
-	if t.o.Tell == nil || t.o.Target.Version < 4 || t.o.Target.Running() {
+	if t.o.Tell == nil || !target.Has(t.o.Target, target.GuidedSetup) || t.o.Target.Running() {
 		return ctx
 	}
 	t.setup.open()
@@ -88,7 +88,7 @@ func (t *Test) showSetup(ctx context.Context) {
 		s.isOpen = false
 	}
 	f := t.failure.Load()
-	if f != nil && f.Step != "" && f.Step != s.failedStep && (of.Version >= 4 || len(f.Tried)+len(f.Offers) > 0) {
+	if f != nil && f.Step != "" && f.Step != s.failedStep && (target.Has(of, target.GuidedSetup) || len(f.Tried)+len(f.Offers) > 0) {
 		t.tell(describeFailure(*f).String())
 		s.failedStep = f.Step
 	}

@@ -44,6 +44,7 @@ type Options struct {
 	Time       time.Duration // limit for the whole test; 0 gives each route RouteTime
 	All        bool          // go on after a stage has found doubled or lost work
 	Thorough   bool          // run all stages and crash points, also for a target file from version 4
+	Strict     bool          // a warning fails the test
 	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
 	Only, Skip []string      // names of stages
 	BinDir     string        // of PostgreSQL; "" detects it

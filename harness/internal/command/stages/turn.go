@@ -83,6 +83,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		turn.err = err
 	}
 	turn.Drafted, turn.Without = t.o.Target.Reset.Drafted, target.BrokenCompanions(t.o.Target)
+	turn.Warns = target.Has(t.o.Target, target.Warnings) && !t.o.Strict
 	turn.Stage = turn.OrLeftOut()
 	turn.exit, turn.endsTest = turn.Exit(t.o.Target.Accept), endsTest(t.o.Target.Accept, turn.Stage)
 }
@@ -123,7 +124,7 @@ func (t *turn) proved(accepted []target.Accepted) (news calibration.Calibration)
 		return news
 	}
 	for _, f := range (combined.Result{Stages: []combined.Stage{t.Stage}}).Judge().Findings {
-		if !result.DoublesOrLoses(f.Violation) {
+		if !result.DoublesOrLoses(f.Violation) && !f.OfAnswer {
 			news.Proved = append(news.Proved, f.Invariant)
 		}
 	}

@@ -47,6 +47,7 @@ type Calibration struct {
 	OrderedAll      bool      // the search among duplicates has passed, and no work lies outside its steps
 	InProgress      []string  // see contract.Meanings
 	KeepsWaiting    bool      // a duplicate was told to wait
+	RepeatsError    bool      // the error that a repetition gets has outlasted the time of a recovery
 	LastingRefusals []string  // answers that a key has kept after its success
 
 	// HasLimit says that two different requests have raced with room for one.
@@ -141,6 +142,7 @@ func (c Calibration) With(news Calibration) Calibration {
 		OrderedAll:      c.OrderedAll || news.OrderedAll,
 		InProgress:      union(c.InProgress, news.InProgress),
 		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,
+		RepeatsError:    c.RepeatsError || news.RepeatsError,
 		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
 
 		Proved:   union(c.Proved, news.Proved),

@@ -62,7 +62,8 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 	}
 	w := ended.Window
 	w.Changes = append(w.Changes, l.filesOfControl(ctx, kind, files)...)
-	w.Kind, w.Key, w.Request, w.Answer = kind, l.nameOf(request.Key), request.Body, string(answer)
+	w.Kind, w.Key, w.Request, w.Answer = kind, l.NameOf(request.Key), request.Body, string(answer)
+	w.Status = status
 	return l.keep(ctx, w, status)
 }
 
@@ -99,8 +100,8 @@ func (l *Learner) keep(ctx context.Context, w effect.Window, status int) error {
 	return nil
 }
 
-// nameOf is the key by which the changes of an operation may name it. A short key would be found everywhere.
-func (l *Learner) nameOf(key string) string {
+// NameOf is the key by which the changes of an operation may name it. A short key would be found everywhere.
+func (l *Learner) NameOf(key string) string {
 	const distinctive = 5
 	if given := l.bed.Target.Key.Value; l.ops.Traits().SameKey && len(given) >= distinctive {
 		return given

@@ -200,7 +200,8 @@ func (c *crash) isOver() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.inRounds {
-		return c.plan.First && c.result.Violating > 0
+		mayFail := func(p schedule.CrashPoint) bool { return result.MayFail(p.Outcome.Violated...) }
+		return c.plan.First && slices.ContainsFunc(c.result.Points, mayFail)
 	}
 	ofWork := func(p schedule.CrashPoint) bool { return result.DoublesOrLoses(p.Outcome.Violated...) }
 	return (c.plan.First || !c.plan.Every && !c.plan.pastFindings) && slices.ContainsFunc(c.result.Points, ofWork)

@@ -1,6 +1,9 @@
 package explore
 
-import "github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+import (
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+)
 
 // WithProof returns options whose search passes on each worse counterexample before it looks further. proves reports
 // whether that decides the verdict. A search with a budget then has only a share of it left.
@@ -20,7 +23,7 @@ func (s *search) prove() {
 	if s.opts.proves == nil || s.opts.KeepGoing || s.over() {
 		return
 	}
-	if s.opts.proves(newSchedule(*s.found)) && s.opts.budget > 0 && s.lastStep == 0 {
+	if s.opts.proves(newSchedule(*s.found)) && s.opts.budget > 0 && s.lastStep == 0 && result.MayFail(s.found.Outcome.Violated...) {
 		s.lastStep = s.spent + AfterProof(s.opts).budget
 	}
 }

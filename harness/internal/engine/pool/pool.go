@@ -220,6 +220,11 @@ func (p *Pool) makeRoom(ctx context.Context) error {
 	return p.closeIdle(ctx, func(_ *bed, open int) bool { return open > p.most })
 }
 
+// KeepIdle closes the testbeds that have rested longest, until at most some are idle.
+func (p *Pool) KeepIdle(ctx context.Context, most int) error {
+	return p.closeIdle(ctx, func(_ *bed, open int) bool { return open-p.lent > most })
+}
+
 // Empty closes the testbeds that no probe has. A view closes only those that it has used.
 func (p *Pool) Empty(ctx context.Context) error {
 	return p.closeIdle(ctx, func(b *bed, _ int) bool { return !p.route.isView || b.user.route == p.route })

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -41,7 +42,7 @@ func CalledCompanions(bed *testbed.Testbed) (n int) {
 // UnjudgedCalls lists the calls that may be repeated unseen, because their service has no once. Where effects are
 // compared, the ledger asks about a repeated call by itself. It does not for a file of version 1, where it guesses.
 func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
-	if comparesEffects && bed.Target.Version >= 2 {
+	if comparesEffects && target.Has(bed.Target, target.NoGuesses) {
 		return nil
 	}
 	return bed.Ledger.Uncounted()

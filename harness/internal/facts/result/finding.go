@@ -12,10 +12,11 @@ type Finding struct {
 	Stage    string `json:"stage"`
 	Route    string `json:"route,omitempty"`    // in a test of several
 	Accepted string `json:"accepted,omitempty"` // the reason that the target file gives
+	Warning  bool   `json:"warning,omitempty"`  // it is only a wrong answer, and the test is not strict
 }
 
-// Fails reports whether a finding fails the service. One that the target file accepts does not.
-func Fails(f Finding) bool { return f.Accepted == "" }
+// Fails reports whether a finding fails the service. A warning does not, nor one that the target file accepts.
+func Fails(f Finding) bool { return f.Accepted == "" && !f.Warning }
 
 // Violation is one broken invariant of contract section 8.
 type Violation struct {
@@ -38,6 +39,7 @@ type Violation struct {
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
+	OfAnswer   bool `json:"of_answer,omitempty"`   // only an answer is wrong, and no contract promises another one
 
 	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; default: the invariant
 	Pair  string `json:"pair,omitempty"`  // the two routes that do them together, in the same form
@@ -54,6 +56,12 @@ func DoublesOrLoses(violated ...Violation) bool {
 	return slices.ContainsFunc(violated, func(v Violation) bool { return slices.Contains(workChecks, v.Invariant) })
 }
 
+// MayFail reports whether a violation is more than a wrong answer. A test that has only the others may still pass, so
+// they must shorten no search.
+func MayFail(violated ...Violation) bool {
+	return slices.ContainsFunc(violated, func(v Violation) bool { return !v.OfAnswer })
+}
+
 // successChecks are the invariants that ask for a success, or read rows with the user's own queries.
 var successChecks = []string{"someone-succeeds", "recovers", "stays-up", "fail-open", "always"}
 
@@ -63,12 +71,15 @@ func MayRestOnRows(v Violation) bool {
 	return slices.Contains(successChecks, v.Invariant) && !v.InProgress
 }
 
-// Severity orders lists of violations by their worst: 0 for minor ones, 1 for others, and 2 for doubled or lost work.
+// Severity orders lists of violations by their worst: 0 for wrong answers, 1 for other minor ones, 2 for the rest, and 3
+// for doubled or lost work.
 func Severity(violated []Violation) int {
 	switch {
 	case DoublesOrLoses(violated...):
-		return 2
+		return 3
 	case slices.ContainsFunc(violated, func(v Violation) bool { return !v.Minor }):
+		return 2
+	case MayFail(violated...):
 		return 1
 	}
 	return 0

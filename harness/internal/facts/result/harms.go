@@ -47,5 +47,5 @@ func HarmsOf(v Violation) []string {
 
 // SameHarms reports whether two violations fail one check with the same harms.
 func SameHarms(a, b Violation) bool {
-	return a.Invariant == b.Invariant && a.Harms == b.Harms && a.Pair == b.Pair
+	return a.Invariant == b.Invariant && a.Harms == b.Harms && a.Pair == b.Pair && a.OfAnswer == b.OfAnswer
 }

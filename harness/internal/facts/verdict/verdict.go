@@ -32,6 +32,7 @@ type Violation struct {
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
+	OfAnswer   bool `json:"of_answer,omitempty"`   // only an answer is wrong, as in all other violations of its finding
 
 	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; the first violation has those of all
 

@@ -94,7 +94,7 @@ func (r Result) newHarms(findings []Finding) (entries []target.Accepted) {
 	for _, route := range r.everyRoute() {
 		accepted := r.at(route).Accept
 		for _, f := range findings {
-			if f.Route != route.Name {
+			if f.Route != route.Name || f.Warning {
 				continue
 			}
 			entry := target.Accepted{FoundBy: Whole(f.Stage), Thorough: r.Depth != Short}

@@ -50,7 +50,7 @@ type Question struct {
 }
 
 // Judge gives the verdict. The exit code is 0 only if each stage that is not left out has finished, no question is
-// open, and each finding is accepted.
+// open, and each finding is accepted or a warning.
 func (r Result) Judge() Verdict {
 	judge := r.judgeStages
 	if len(r.Routes) > 0 {
@@ -220,6 +220,7 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	for _, f := range o.Findings {
 		f.Stage = s.Name
 		f.Accepted, _ = acceptance(accepted, f)
+		f.Warning = s.Warns && f.OfAnswer && f.Accepted == ""
 		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue
@@ -239,7 +240,8 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 			v.Questions = verdict.AddQuestions(v.Questions, q)
 		}
 	}
-	if len(v.Findings)+len(v.Questions) == 0 && o.Coverage.Partial {
+	onlyWarns := !slices.ContainsFunc(v.Findings, func(f Finding) bool { return !f.Warning })
+	if onlyWarns && len(v.Questions) == 0 && o.Coverage.Partial && (len(v.Findings) == 0 || !s.wentPastWarnings()) {
 		v.Questions = verdict.AskEach(verdict.Unfinished, "the stage did not run to its end")
 	}
 	switch {
@@ -247,10 +249,21 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 		v.Status = verdict.Violated
 	case len(v.Questions) > 0:
 		v.Status = verdict.Inconclusive
-	case len(v.Findings) == 0 && (o.Coverage.Tested || s.Fits):
+	case onlyWarns && (o.Coverage.Tested || s.Fits):
 		v.Status = verdict.Held
 	}
 	return v
+}
+
+// wentPastWarnings reports whether a stage with findings has done all that a pass needs.
+func (s Stage) wentPastWarnings() bool {
+	switch {
+	case s.Orders != nil:
+		return s.Orders.Searched() && len(s.Orders.Unseen) == 0
+	case s.Run != nil:
+		return !slices.ContainsFunc(s.Run.Verdict.Findings, func(f verdict.Finding) bool { return f.Status == verdict.Inconclusive })
+	}
+	return !s.OutOfTime
 }
 
 // needsRace reports whether a check has held for requests in turn, and failed on the same rows when they overlapped.

@@ -81,6 +81,8 @@ type Stage struct {
 	Repeats []string `json:"repeats,omitempty"` // of the check: the work that a route without a key does again
 	NoLoad  bool     `json:"no_load,omitempty"` // of the check: no stage sends many different operations
 
+	Warns bool `json:"warns,omitempty"` // its wrong answers beside right data are warnings
+
 	Execution *duty.Execution `json:"execution,omitempty"` // of the check, in a short or a thorough test
 	Did       []duty.Kind     `json:"did,omitempty"`       // the duties that its facts show as done
 	Shown     duty.Shown      `json:"shown,omitzero"`      // what it adds to that execution

@@ -21,6 +21,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 	case c.isNoteOfFailure(a):
 		c.result.excuse(a.Place, byFailureNote)
 		return
+	case !d.More && c.cannotBeLost(a.Place):
+		c.result.excuse(a.Place, byClock)
+		return
 	case d.More && c.hasOnlyDrafts(a.Table):
 		addLine(&c.result.NotChecked, "what becomes of a spare draft ("+a.Table+"). It moves no money unless it is confirmed")
 		return
@@ -57,6 +60,10 @@ func (c *comparer) report(a aspect, found mismatch) {
 	}
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
 		d.Occasion = "The " + c.words().Request + " failed, but a part of its work has stayed. "
+	}
+	if c.got.Misled != 0 && !d.More {
+		d.Occasion = fmt.Sprintf("Each retry got %d, as it does after a whole execution. So the client cannot know that work is missing. ",
+			c.got.Misled)
 	}
 	if c.got.Overtaken && !d.More {
 		d.Occasion = "A job ran before its " + c.words().Request + " had committed, and left out its work. "

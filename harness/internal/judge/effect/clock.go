@@ -75,22 +75,37 @@ func (c clock) renews(was, is scalar) bool {
 }
 
 // learnTouches finds the places at which an execution replaces an earlier time in an old row with its own, as at
-// updated_at. The first time in such a row is no change of state. At paid_at it is one.
+// updated_at. The first time in such a row is no change of state. At paid_at it is one. It also finds the places at
+// which a repetition does that, as at last_seen_at.
 func (m *Model) learnTouches() {
 	for _, w := range m.facts.Controls {
 		now, created := newClock(m.facts.Started, w.End), map[[2]string]bool{}
 		for _, c := range w.Changes {
 			row := [2]string{c.Table, c.Row}
-			if created[row] = created[row] || c.Old == nil; created[row] || w.Mixed || !w.Kind.showsExecutions() {
+			if created[row] = created[row] || c.Old == nil; created[row] || w.Mixed || !w.Kind.showsExecutions() && w.Kind != Repetition {
 				continue
+			}
+			touched := m.touched
+			if w.Kind == Repetition {
+				touched = m.retouched
 			}
 			for _, u := range delta.Of(c.Old, c.New) {
 				if was := delta.Parse(u.Old); was.N != nil && now.says(delta.Parse(u.New)) {
-					m.touched[m.place(c.Store, m.table(c), u.Path)] = true
+					touched[m.place(c.Store, m.table(c), u.Path)] = true
 				}
 			}
 		}
 	}
+}
+
+// cannotBeLost reports whether duplicates write a time to a place too, while they leave out other changes of an execution.
+// If that time is all that a request writes, it is the work.
+func (m *Model) cannotBeLost(p Place) bool {
+	isOtherWork := func(a aspect) bool {
+		return !m.retouched[a.Place] && !m.exempt(a) && !slices.Contains(m.repeated, a.String()) &&
+			talliesOf(m.fresh, a).all((*tally).nonzero)
+	}
+	return m.retouched[p] && !m.advanced[p] && !slices.Contains(m.facts.Declared.Once, p.String()) && slices.ContainsFunc(m.usual, isOtherWork)
 }
 
 // isTimestamp reports whether executions write a time to a place that only follows the clock, as updated_at does.

@@ -49,6 +49,10 @@ type Operations struct {
 	Faultless bool `json:"faultless,omitempty"` // no fault has struck them
 	Overtaken bool `json:"overtaken,omitempty"` // the jobs of the operation have run while one of its steps waited
 	Declined  bool `json:"declined,omitempty"`  // of a schedule or a crash point: its operation has ended with a 4xx
+
+	// Misled is the status of a crash point's last retry, if that got the answer of a repetition although work is missing.
+	// The operation then counts as Done.
+	Misled int `json:"misled,omitempty"`
 }
 
 // Window is what was committed during a span of time.
@@ -57,6 +61,7 @@ type Window struct {
 	Key       string    `json:"key,omitempty"`       // of a single request
 	Request   string    `json:"request,omitempty"`   // its body
 	Answer    string    `json:"answer,omitempty"`    // the body of its answer
+	Status    int       `json:"status,omitempty"`    // of that answer; 0 in facts of earlier releases
 	Successes []string  `json:"successes,omitempty"` // of a tested window: the bodies of such answers
 	End       time.Time `json:"end"`
 	Operations

@@ -49,6 +49,7 @@ type Model struct {
 	smallSteps   map[Place]bool   // although each step could be that of the clock
 	timed        map[Place]bool   // the controls write a time there
 	touched      map[Place]bool   // see learnTouches
+	retouched    map[Place]bool   // the same
 	sliding      map[Place]string // the first value of a deadline; see learnSliding
 	numbering    map[Place]numbers
 	copied       map[Place]bool // a new row has its value in another column
@@ -86,7 +87,7 @@ func Classify(f Facts) *Model {
 		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
 		overwrites: map[overwrite]*rule{}, expiringWork: map[aspect]bool{}, signs: map[signedForm]bool{},
 		actingGETs: map[string]bool{}, grounds: map[aspect]ground{}, ofAttempts: map[Place]bool{}, touched: map[Place]bool{},
-		superseded: map[Place]bool{}, namedSessions: map[string]bool{},
+		superseded: map[Place]bool{}, namedSessions: map[string]bool{}, retouched: map[Place]bool{},
 	}
 	m.reference = sync.OnceValue(func() *Model {
 		return Classify(Facts{Declared: f.Declared, Started: f.Started, Controls: f.Reference})

@@ -46,6 +46,7 @@ type Input struct {
 	Limits  Limits
 
 	retriesGuesses bool // the client has asked again after a guessed success without its work
+	finished       bool // see ScheduleFacts.LikeRepetition
 	racesErasure   bool // see RaceErasure
 }
 

@@ -75,6 +75,7 @@ var executedNotRefused = Invariant{
 			offer := ix.acceptRefusedReplay(refused)
 			v.Sentence += offer
 			v.Parts.Repeats, v.Parts.Details = shown == "", strings.TrimSpace(offer)
+			v.OfAnswer = ix.promisesNoReplay()
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)
@@ -82,6 +83,13 @@ var executedNotRefused = Invariant{
 			res.addViolationIn(sc.faults, v)
 		}
 	},
+}
+
+// promisesNoReplay reports whether a client that is told "failed" can only send the same request again, and no contract
+// says what that gets. A client with keys would take a new one, which doubles the work.
+func (ix *index) promisesNoReplay() bool {
+	c := ix.contract
+	return c.NoKeys && !c.Consumer && c.Promise(contract.Repeated).Does == contract.Unstated
 }
 
 // acceptRefusedReplay offers the line for a service that refuses each completed key, as with "already exists".

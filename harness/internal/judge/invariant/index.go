@@ -21,6 +21,8 @@ import (
 
 // index is the run, arranged once for all invariants.
 type index struct {
+	finished bool // see ScheduleFacts.LikeRepetition
+
 	contract  contract.Contract
 	limits    Limits
 	set       *evidence.Set
@@ -70,7 +72,8 @@ type index struct {
 
 func newIndex(in Input) *index {
 	ix := &index{
-		passing: map[uint64]bool{}, completed: map[uint64]bool{}, repeats: map[string]bool{},
+		finished: in.finished,
+		passing:  map[uint64]bool{}, completed: map[uint64]bool{}, repeats: map[string]bool{},
 		contract: in.Contract, routes: map[string]*contract.Route{}, answers: answerCache{contract: in.Contract}, limits: in.Limits, set: &in.Evidence,
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{},

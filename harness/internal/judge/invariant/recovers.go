@@ -173,7 +173,8 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 				addDetails(&v, ix.recoveryAdvice(sc, p.last))
 				v.InProgress = p.last.answer() == contract.AnswerInFlight || ix.passing[p.last.body]
 				finished := sc.find(func(a *attempt) bool { return a.acked() && a.op.request == op.request }) != nil
-				if finished && p.last.hasAnswer() && p.last.received/100 == 5 && len(sc.faults) == 0 {
+				if (finished && len(sc.faults) == 0 || ix.finished) && p.last.hasAnswer() && p.last.received/100 == 5 {
+					v.OfAnswer = ix.promisesNoReplay()
 					v.Harm = "A duplicate of a finished " + ix.contract.Words().Request + " is always " + p.last.answered()
 				}
 				c := ix.readings.conflicts[p.last.body]

@@ -13,7 +13,8 @@ type violation = verdict.Violation
 
 // result is what one invariant has looked at and found.
 type result struct {
-	harms []string // of all violations, each once
+	harms   []string // of all violations, each once
+	mayFail bool     // one of them is more than a wrong answer
 
 	looked     int64
 	count      int64
@@ -62,6 +63,7 @@ func (r *result) countPerFault(faults []int, add func(*verdict.FaultCounts)) {
 // addViolation counts a counterexample. The smallest are kept, and of equal ones the first.
 func (r *result) addViolation(v violation) {
 	r.count++
+	r.mayFail = r.mayFail || !v.OfAnswer
 	if !slices.Contains(r.harms, v.Harms) {
 		r.harms = append(r.harms, v.Harms)
 	}
@@ -112,6 +114,9 @@ func (r *result) finish(f *verdict.Finding, partial string) {
 	switch {
 	case r.count > 0:
 		f.Status, f.Why = verdict.Violated, r.doubt
+		for i := range f.Violations {
+			f.Violations[i].OfAnswer = !r.mayFail && r.doubt == "" && partial == ""
+		}
 	case r.doubt != "":
 		f.Status, f.Why = verdict.Inconclusive, r.doubt
 	case r.looked == 0 && r.hidden != "":

@@ -38,6 +38,7 @@ func (j *Judgement) violateAs(id string, v violation) {
 	last.Expected, last.Seen, last.Repeated, last.Offer = v.Expected, v.Seen, v.Repeated, v.Offer
 	last.Harm, last.Witness, last.Called, last.Published = v.Harm, schedule.WitnessOf(v), v.Called, v.Published
 	last.InProgress, last.Harms, last.Parts = v.InProgress, v.Harms, v.Parts
+	last.OfAnswer, last.Minor = v.OfAnswer, last.Minor || v.OfAnswer
 	if v.Harm == "" && len(v.Rows) > 0 && v.Rows[0].Table == evidence.DriftTable {
 		last.Expected, last.Seen = v.Rows[0].ID+": "+v.Expected, v.Rows[0].ID+": "+v.Seen
 	}
@@ -78,6 +79,9 @@ type ScheduleFacts struct {
 	Changes    *effect.Window      `json:"changes,omitempty"`
 	Guess      *Guess              `json:"guess,omitempty"` // came without its work; Events have it as a lost answer
 
+	// LikeRepetition says that the last retry of a crash point got the answer of a repetition, and that no work is missing.
+	LikeRepetition bool `json:"like_repetition,omitempty"`
+
 	// Of requests that are compared with their serial orders.
 	End       *serial.End `json:"end,omitempty"`
 	SharedKey []string    `json:"shared_key,omitempty"` // the executions of the one key that all of them have
@@ -87,12 +91,16 @@ type ScheduleFacts struct {
 // JudgeSchedule judges a schedule or a crash point by the rules of every run. controls may be nil without Changes.
 func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts) (j Judgement) {
 	mayRekey := f.Changes != nil && controls.MayRekey(*f.Changes)
+	if f.Changes != nil && f.Changes.Misled != 0 { // the client has a final answer, and the effects show what is wrong with it
+		f.Recovery = 0
+	}
 	v := Judge(Input{
 		Contract: c, Operations: eachOf(f.Operations), Events: eachOf(f.Events), Evidence: f.withExecution(c, controls),
 		Effects: effect.Comparison{Declared: effect.Declared{NoEvidence: f.Evidence.Orders == nil}, MayRekey: mayRekey},
 		Limits:  Limits{CrossKeys: -1, Recovery: f.Recovery, FailedKeys: 1},
 
 		retriesGuesses: true,
+		finished:       f.LikeRepetition,
 	})
 	j.Assumed, j.Open = v.Assumed, v.Doubts
 	if f.Recovery <= 0 { // nobody had to wait for a final answer
@@ -226,7 +234,7 @@ func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedul
 	}
 	v := detailed(Serializable, harm, details)
 	if comparison.Damage == schedule.WrongAnswers {
-		v.Invariant, v.Minor = SerialAnswers, true
+		v.Invariant, v.Minor, v.OfAnswer = SerialAnswers, true, true
 	} else {
 		v.Harms = serial.Harms(orders, end)
 	}

@@ -213,6 +213,12 @@ func (ix *index) failure(a *attempt) violation {
 		v.Harm = "A valid " + request + " was " + a.answered()
 	}
 	v.Harms = nameOfFailure("someone-succeeds", "server error")
+	situation := contract.SameInFlight
+	if winner == nil && other != nil {
+		situation = contract.Repeated
+	}
+	succeeds := sc.find(func(b *attempt) bool { return b.acked() && b.op.request == a.op.request }) != nil
+	v.OfAnswer = succeeds && (other == nil || ix.contract.Promise(situation).Does == contract.Unstated)
 	v.Rows = exampleRows(sc.orderExecutions())
 	v.Expected, v.Seen = "no 5xx without a fault", number(a.received)
 	if ix.contract.Consumer {

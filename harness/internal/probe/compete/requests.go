@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
 
@@ -87,7 +88,7 @@ func (s *session) findRefusal(ctx context.Context, pair Trial) (_ state, found b
 // Both requests must count the same rows: count(*) WHERE key = $1 only looks for a duplicate.
 func (s *session) mayHaveFarLimit(ctx context.Context, pair Trial) bool {
 	switch t := s.service.Target; {
-	case !s.Itself || t.Version < 5 || s.service.Slow:
+	case !s.Itself || !target.Has(t, target.AllDuties) || s.service.Slow:
 		return false
 	case t.Rewind != "":
 		return true

@@ -331,7 +331,7 @@ func (x *rig) askUntil(ctx context.Context, c explore.Case, plays []explore.Play
 	// After one blocked key, waiting for another that has succeeded adds nothing either.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
-		if ends(last) || x.ops.Limited() != nil {
+		if ends(last) || x.ops.Limited() != nil || x.isKnownError(last) {
 			return true
 		}
 		if last.Status == 0 {

@@ -99,6 +99,7 @@ type crashRun struct {
 	startFailed  error // of that start
 
 	madeUpFor hiddenLosses
+	outwaited outwaited
 }
 
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
@@ -235,9 +236,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
 				return outcome, err
 			}
-			if outcome.Breaks("recovers") {
-				x.stuck.Store(true)
-			}
+			x.noteOpenKey(outcome)
 			if err == nil {
 				x.suspected.Store(false)
 				x.tellFound(outcome.Violated)

@@ -29,6 +29,9 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		if err != nil || hasLostSession() {
 			return found, cmp.Or(err, errSessionLost)
 		}
+		if x.repeatsKnownError(p.plays, p.isLikeRepetition || slices.ContainsFunc(slices.Concat(beside.Plays, p.plays), x.succeeded)) {
+			p.facts.Recovery = 0
+		}
 		found.Places, err = x.comparePoint(ctx, c, &p, beside)
 		if err != nil {
 			return found, err
@@ -56,7 +59,7 @@ func (x *crashRun) comparePoint(ctx context.Context, c explore.Case, p *endedPoi
 		return nil, explore.ErrRepeat
 	}
 	// Only the changes show that the end of a lease may have doubled a call.
-	if x.observer.Active() && (x.needsChanges(p.facts) || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
+	if x.observer.Active() && (x.needsChanges(p.facts) || x.window != nil && x.window.misled != 0 || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
 		places, _ = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
 	} else {
 		places = x.guessedCalls(c, p.facts)
@@ -70,6 +73,8 @@ type endedPoint struct {
 	ended   operation.Result
 	facts   invariant.ScheduleFacts
 	outcome schedule.Outcome
+
+	isLikeRepetition bool // see invariant.ScheduleFacts
 }
 
 // readPoint reads the evidence of a crash point, and sends its last retries. Unfinished work is an error that ends the
@@ -102,11 +107,14 @@ func (x *crashRun) readPoint(
 	if unfinished != nil && p.outcome.Executions <= 1 && len(p.facts.Calls) <= 1 {
 		return p, unfinished
 	}
+	if err := x.outwaitMisleading(ctx, c, &p, beside, func() error { return end(p.plays) }); err != nil {
+		return p, err
+	}
 	guess, err := x.retryGuess(ctx, c, &p, beside, func() error { return end(p.plays) })
 	if err != nil {
 		return p, err
 	}
-	defer func() { p.facts.Guess = guess }() // each end reads the facts anew
+	defer func() { p.facts.Guess, p.facts.LikeRepetition = guess, p.isLikeRepetition }() // each end reads the facts anew
 	if sent := p.plays[0].Sent; x.isCostly(p.facts) || !contract.Success(sent[len(sent)-1].Status) {
 		return p, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // This file sends one more retry after a crash point has had its success. No client owes that retry, so work that only
@@ -66,7 +67,7 @@ func hidesLoss(before, after []effect.Difference) bool {
 // mayBeLostWork leaves out rows that may be bookkeeping if the target file is older than its duties.
 func (x *crashRun) mayBeLostWork(d effect.Difference) bool {
 	leaves := effect.Change{Store: d.Store}.Leaves()
-	return d.Usual && !d.More && (d.Class == effect.Effect || leaves || d.Doubt != "" && x.bed.Target.Version >= 5)
+	return d.Usual && !d.More && (d.Class == effect.Effect || leaves || d.Doubt != "" && target.Has(x.bed.Target, target.AllDuties))
 }
 
 // mayLackOnlyKey reports whether what is missing after a success may be the record of its key: the execution is there,

@@ -39,6 +39,7 @@ type window struct {
 	atFault   []effect.Change // see effect.Window
 
 	faultless, overtaken bool // see effect.Operations
+	misled               int  // the same
 }
 
 // unsettledRequest is such a request that has not succeeded.
@@ -143,13 +144,13 @@ func (x *comparison) isNew(d effect.Difference) bool { return !slices.Contains(x
 func (x *rig) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
 	x.settleOthers(ctx, w)
 	n, shown := w.others, !x.judge.NoExecutions
-	n.Faultless, n.Overtaken = w.faultless, w.overtaken
+	n.Faultless, n.Overtaken, n.Misled = w.faultless, w.overtaken, w.misled
 	switch success := slices.ContainsFunc(plays, x.succeeded); {
 	case x.endpoint.Effect.None || x.endpoint.NoKey: // each attempt may be executed
 		for _, p := range plays {
 			n.Open += len(p.Sent)
 		}
-	case success && executions <= 1, shown && executions == 1 && slices.ContainsFunc(plays, x.endsAsCompleted):
+	case (success || w.misled != 0) && executions <= 1, shown && executions == 1 && slices.ContainsFunc(plays, x.endsAsCompleted):
 		n.Done++
 	case shown && executions == 0 && !slices.ContainsFunc(plays, x.isOpen):
 		n.Failed++
@@ -224,7 +225,8 @@ func (x *rig) addChanges(
 		for _, d := range c.Differences {
 			x.examined = append(x.examined, d.Place)
 		}
-		if !slices.ContainsFunc(c.Differences, mayBeOfTimer) {
+		lackedAtOnce := w.misled != 0 && !slices.ContainsFunc(c.Differences, func(d effect.Difference) bool { return d.More })
+		if lackedAtOnce || !slices.ContainsFunc(c.Differences, mayBeOfTimer) {
 			ended = operation.Result{} // the shortest rest will do
 		}
 		err := x.keeper.CatchUp(ctx)

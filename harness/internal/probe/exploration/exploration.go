@@ -73,7 +73,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if all, _ := x.meetings(); len(all) > 0 && !explore.IsLikeliest(o) {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
-	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.Traits().WorksLate) { // further schedules would only delay that finding
+	if x.failsInControls() && !o.KeepGoing && (target.Has(x.bed.Target, target.ShortTest) || x.ops.Traits().WorksLate) { // further schedules would only delay that finding
 		ofRequests.Time, ofRequests.Latest = x.ops.Traits().WorkWithin, time.Time{}
 		ofRequests = explore.WithBudget(ofRequests, 0)
 		needless = explore.StoppedAt(ofRequests.Time)

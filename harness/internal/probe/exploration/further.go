@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
@@ -36,7 +37,7 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	if !x.goesFurther(o) || o.EndsAt(result) && !addsHarms {
 		return result, nil
 	}
-	if result.Violating > 0 && !o.KeepGoing && !x.opts.findsAll {
+	if mayFail(result) && !o.KeepGoing && !x.opts.findsAll {
 		o = explore.AfterProof(o)
 	}
 	if !x.jobsTried { // other machines have played the schedules of the requests
@@ -47,14 +48,14 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	}
 	opts := x.oneProcessOptions()
 	opts.proved = slices.Concat(opts.proved, checksOfAnswers(result))
-	opts.keysStick = opts.keysStick || result.Schedule != nil && result.Schedule.Outcome.Breaks("recovers") && x.isShort() && !x.opts.findsAll
+	opts.keysStick = opts.keysStick || result.Schedule != nil && isStuck(result.Schedule.Outcome) && x.isShort() && !x.opts.findsAll
 	if x.lease.Shared { // that search can have the testbed
 		if err := x.leave(ctx); err != nil {
 			return result, err
 		}
 	}
 	found, err := exploreOneProcess(ctx, opts, o)
-	isWorse := found.Exit() == verdict.ExitViolated && (result.Exit() != verdict.ExitViolated || o.EndsAt(found))
+	isWorse := found.Exit() == verdict.ExitViolated && (result.Exit() != verdict.ExitViolated || o.EndsAt(found) || mayFail(found) && !mayFail(result))
 	takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
 	result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
 	switch broken := found.Schedule; {
@@ -81,6 +82,11 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 		x.noteGap(&result, duty.Gap{Obstacle: duty.PausedAnswer, At: "(" + broken.Outcome.Violated[0].Sentence + ")"})
 	}
 	return result, nil
+}
+
+// mayFail reports whether a search has found more than wrong answers.
+func mayFail(r schedule.Result) bool {
+	return result.MayFail(r.Afterwards...) || r.Schedule != nil && result.MayFail(r.Schedule.Outcome.Violated...)
 }
 
 func (x *system) goesFurther(o explore.Options) bool {

@@ -254,7 +254,7 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 		}
 		switch {
 		case m.with != itself, m.locksExpire, !explore.WritesExpiringKey(x.stage, m.job):
-		case x.bed.Target.Version >= 5:
+		case target.Has(x.bed.Target, target.AllDuties):
 			all = append(all, meeting{job: m.job, with: itself, locksExpire: true})
 		default:
 			x.noteGap(&result, duty.Gap{Obstacle: duty.LastingLock, At: shortEntry(m.job)})

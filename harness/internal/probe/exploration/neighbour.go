@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
@@ -19,7 +20,7 @@ const takenWithin = 2 * time.Second
 
 // takesNeighbours reports whether another message can be delivered during a crash point.
 func (x *crashRun) takesNeighbours() bool {
-	return x.bed.Target.Consumes() && x.bed.Target.Version >= 4 && !x.ops.Traits().Exclusive
+	return x.bed.Target.Consumes() && target.Has(x.bed.Target, target.ShortTest) && !x.ops.Traits().Exclusive
 }
 
 // besideMessage holds the first step of a message until its process has settled a later one, and then fails that step.

@@ -240,7 +240,7 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 				return r, err
 			}
 			x.tellFound(outcome.Violated)
-			if len(outcome.Violated) > 0 && len(r.Afterwards) == 0 && !x.opts.findsAll {
+			if result.MayFail(outcome.Violated...) && !result.MayFail(r.Afterwards...) && !x.opts.findsAll {
 				rounds = min(rounds, r.Schedules+1+max(rounds/afterFinding, slowRounds))
 			}
 			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)

@@ -41,7 +41,7 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	if err != nil {
 		return found, err
 	}
-	if s.stuck {
+	if s.stuck || x.repeatsKnownError(s.plays, slices.ContainsFunc(slices.Concat(s.beside.Plays, s.plays), x.succeeded)) {
 		facts.Recovery = 0
 	}
 	x.noteLockedOut(&facts)
@@ -67,8 +67,8 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	}
 	s.outcome.Violated = x.judgeSchedule(facts)
 	s.nameRetriedWrites()
-	if s.outcome.Breaks("recovers") && !x.findings.Confirming() {
-		x.stuck.Store(true)
+	if !x.findings.Confirming() {
+		x.noteOpenKey(s.outcome)
 	}
 	found.Violated, found.Deferred = s.outcome.Violated, true
 	return found, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // This file shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys
@@ -89,7 +90,7 @@ func (c *requestGroup) comparesKey(in effect.Store, p effect.Place, was, is stri
 	before, _ := strconv.Atoi(was)
 	after, err := strconv.Atoi(is)
 	counts := err == nil && after > before && after-before <= len(c.names)
-	if p.In(c.x.notCompared()) || !counts || t.Version >= 2 || p.In(t.Once) {
+	if p.In(c.x.notCompared()) || !counts || target.Has(t, target.NoGuesses) || p.In(t.Once) {
 		return !p.In(c.x.notCompared())
 	}
 	c.x.judge.Note(invariant.JudgeEffects(effect.Comparison{

@@ -10,9 +10,14 @@ type Refusal struct {
 
 // RefusalOf takes the values of two such answers, and leaves out those that differ each time.
 func RefusalOf(status int, one, other map[string]string) *Refusal {
+	return &Refusal{status, Common(one, other)}
+}
+
+// Common returns the values that two answers share.
+func Common(one, other map[string]string) map[string]string {
 	common := maps.Clone(one)
 	maps.DeleteFunc(common, func(name, value string) bool { return other[name] != value })
-	return &Refusal{status, common}
+	return common
 }
 
 // Matches reports whether a client could take an answer for the refusal. It is false for nil.

@@ -223,7 +223,7 @@ func TestALimitHidesNoDuplicate(t *testing.T) {
 			". For a verdict, begin with enough for two executions."}
 	}
 	assumes := func(place string) []string {
-		return []string{"assumes: what stops a duplicate is not just a limit on " + place + " that can be larger in use"}
+		return []string{"assumes: a duplicate is also stopped when " + place + " has room for it. To test that, begin with enough for two executions"}
 	}
 	const retry, race = "a retry did the work again", "two duplicates at once both did the work"
 	hadRoom := []string{"done: duplicates with room left in titles.copies"}

@@ -147,3 +147,22 @@ func TestAPassOfSeveralRoutesSaysWhatWasDone(t *testing.T) {
 	}
 	wantParts(t, verdictOf(t, c), "Tried: a retry (2 routes); two at once (2 routes). In all: 18 races.", "2 routes passed")
 }
+
+func TestALongBodyIsFoldedAboveTheFindings(t *testing.T) {
+	doubled := violating(schedule.Violation{Invariant: "at-most-once", Harm: "2 new rows in notes instead of 1"})
+	for body, folded := range map[string]bool{`{"title": "a"}`: false, strings.Repeat("title: a\n", 9): true} {
+		api := ofRoutes(Stage{Name: "explore", Route: "POST /notes", Orders: doubled})
+		api.Routes[0].Request = "POST /notes\n" + body
+		one := Combined{Request: api.Routes[0].Request, Stages: []Stage{{Name: "explore", Orders: doubled}}}
+		for _, c := range []Combined{one, api} {
+			dir := t.TempDir()
+			if err := c.Save(dir); err != nil {
+				t.Fatal(err)
+			}
+			page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+			if strings.Contains(string(page), "<summary>The body of POST /notes</summary>") != folded {
+				t.Errorf("%d routes, with the body %q: folded must be %t", len(c.Routes), body, folded)
+			}
+		}
+	}
+}

@@ -44,6 +44,7 @@ var pageFuncs = template.FuncMap{
 	"minus":      func(a, b model.Pixels) model.Pixels { return a - b },
 	"long":       func(s string) bool { return len(s) > 48 }, // a cell that must wrap
 	"words":      wording.ShellWords,
+	"sent":       model.NewSentRequest,
 	"noise":      model.NoiseNote,
 	"trendglyph": func(t verdict.Trend) string { return model.TrendGlyphs[t] },
 	"trendclass": trendClass,

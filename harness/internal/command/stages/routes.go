@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -125,7 +126,23 @@ func requestOf(t target.Target) string {
 func bodyOf(t target.Target) string {
 	e, _ := t.Endpoint(contract.ServiceRoute)
 	text := binaryData.ReplaceAllString(e.Body.Text, "(binary data)")
-	return strings.TrimRight(fmt.Sprintf("\n%.2000s", service.Redact(t, text)), " \n")
+	return strings.TrimRight(fmt.Sprintf("\n%.2000s", withPartsAsFields(service.Redact(t, text))), " \n")
+}
+
+// withPartsAsFields writes a multipart form with one line for each field. Any other body stays as it is.
+func withPartsAsFields(body string) string {
+	form := request.Request{Body: body}
+	if form.Format() != request.Multipart {
+		return body
+	}
+	var lines []string
+	for _, f := range form.Fields() {
+		if f.Syntax == request.File {
+			f.Value = "(a file)"
+		}
+		lines = append(lines, fmt.Sprintf("%s: %.120s", f.Name, strings.Join(strings.Fields(f.Value), " ")))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // binaryData may hold a secret that no redactor can find.

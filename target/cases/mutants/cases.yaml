@@ -76,7 +76,7 @@ cases:
     cases:
       - {name: correct, env: {WITHOUT: ""}, exit: 0}
       # The event id has no unique index, so two copies at once are both billed.
-      - {name: unique-index, env: {WITHOUT: unique-index}, exit: 1, says: saved 2 times in readings}
+      - {name: unique-index, env: {WITHOUT: unique-index}, exit: 1, says: [meters.owed_cents, 2 new rows in readings]}
       # The meter is read without a lock, so one of two different readings is not billed.
       - {name: row-lock, env: {WITHOUT: row-lock}, exit: 1, says: [lost work, meters.owed_cents]}
       # The reading and the bill share no transaction, so a fault leaves a reading unbilled.

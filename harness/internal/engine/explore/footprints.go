@@ -48,6 +48,18 @@ func (s *Stage) Opaque() []string {
 	return slices.Clone(s.opaque)
 }
 
+// TablesRead lists the tables whose rows some step has looked at, such as public.orders.
+func TablesRead(s *Stage) (tables []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, use := range s.seen.Uses {
+		if use.As&(schedule.Sees|schedule.Orders) != 0 {
+			tables = schedule.AddNew(tables, use.Of)
+		}
+	}
+	return tables
+}
+
 // sharedPart leaves out of a footprint what no request notices, as far as their statements are known.
 func (s *Stage) sharedPart(f schedule.Footprint) schedule.Footprint {
 	s.mu.Lock()

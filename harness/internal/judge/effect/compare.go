@@ -81,7 +81,7 @@ func (c *comparer) compare(w *Window, find func(aspect) *mismatch) {
 			c.result.leaveOpen(c.notAttributed(a, Tested))
 		}
 	}
-	c.rank(c.result.Differences)
+	c.rank(c.result.Differences, w.Read)
 }
 
 func (c *comparer) controlsOf(a aspect) tallies {

@@ -49,7 +49,7 @@ func (m *Model) compareControls() Comparison {
 			})
 		}
 	}
-	m.rank(c.Differences)
+	m.rank(c.Differences, nil)
 	m.book(&c, windows...)
 	return c
 }

@@ -234,21 +234,3 @@ func (m *Model) changesWithState(w *measured, p Place) bool {
 	}
 	return rows > 0
 }
-
-// rankOfTimestamp comes after all other ranks: a wrong updated_at only shows that another value was overwritten.
-const rankOfTimestamp = 9
-
-// rank puts first what hurts most: the main effect, then calls, amounts, rows with an amount, messages, and other rows.
-func (m *Model) rank(list []Difference) {
-	for i, d := range list {
-		rows := d.Column == "" && !m.keepsAnswers(d.Table)
-		list[i].Rank = slices.Index([]bool{
-			d.Main && rows, d.Main, rows && d.Store == Calls, d.Sum && (!d.ByOne || d.Taken), rows && d.Carries,
-			rows && d.Store == Messages, rows && d.Usual, rows, true,
-		}, true)
-		if d.Sum && !d.Usual && m.isTimestamp(d.Place) {
-			list[i].Rank = rankOfTimestamp
-		}
-	}
-	slices.SortStableFunc(list, func(a, b Difference) int { return a.Rank - b.Rank })
-}

@@ -67,6 +67,9 @@ type Window struct {
 	Operations
 	Changes []Change `json:"changes"`
 
+	// Of a schedule or a crash point: the tables that the steps of the service read.
+	Read []string `json:"read,omitempty"`
+
 	// Of a run whose rows show no keys.
 	Told Told `json:"told,omitzero"`
 

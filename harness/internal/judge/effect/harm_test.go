@@ -41,3 +41,28 @@ func TestOnlyRowsThatAReportMayShowGetTheirValues(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+// No answer names a row here, as with a form that redirects.
+func TestALogDoesNotLeadTheDoubledWork(t *testing.T) {
+	credit := func(n int) effect.Change {
+		user := func(credit int) []byte { return fmt.Appendf(nil, `{"id": 7, "credit": %d}`, credit) }
+		return effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(n), Table: "users", Row: "7", Old: user(500 * n), New: user(500*n + 500)}
+	}
+	for want, work := range map[string]func(n int) effect.Change{
+		"users.credit": credit,
+		"shifts":       func(n int) effect.Change { return newRow("shifts", n, "ann") },
+	} {
+		execution := func(n int) []effect.Change { return []effect.Change{newRow("activity", n, "ann"), work(n)} }
+		f := effect.Facts{Declared: effect.Declared{NoEvidence: true}}
+		for n := range 3 {
+			key := fmt.Sprint("operation-", n)
+			fresh := effect.Window{Kind: effect.Fresh, Key: key, Changes: execution(n + 10)}
+			f.Controls = append(f.Controls, fresh, effect.Window{Kind: effect.Repetition, Key: key})
+		}
+		raced := effect.Window{Kind: effect.Tested, Changes: slices.Concat(execution(13), execution(14)), Read: []string{"public.shifts"}}
+		raced.Done = 1
+		if got := effect.Classify(f).Compare(raced).Differences; len(got) != 2 || got[0].Place.String() != want {
+			t.Errorf("want %s first: %+v", want, got)
+		}
+	}
+}

@@ -67,6 +67,9 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 	for id, list := range proven {
 		nameHarm(&v.violations[id][0], list)
 	}
+	if doubled := proven[idAtMostOnce]; len(doubled) > 0 && len(v.lost) > 0 {
+		leadWithState(&v.violations[idAtMostOnce][0], v.lost[0], doubled)
+	}
 	return v
 }
 

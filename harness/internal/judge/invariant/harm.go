@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -57,6 +58,22 @@ func nameHarm(v *violation, list []effect.Difference) {
 	worst := list[0]
 	v.Harm, _, _ = describeHarm(worst)
 	addOthers(v, slices.DeleteFunc(slices.Clone(list[1:]), func(d effect.Difference) bool { return d.During != worst.During }))
+}
+
+// leadWithState lets a wrong state lead a finding whose doubled work is only spare rows, such as a basket that is open
+// again beside a second address. The check and the names of the harms stay, since target files accept them.
+func leadWithState(v *violation, state effect.Difference, doubled []effect.Difference) {
+	isWorse := func(d effect.Difference) bool {
+		_, _, counted := unitOf(d)
+		return !counted || d.Rank <= state.Rank || d.Carries || effect.Change{Store: d.Store}.Leaves()
+	}
+	if !state.IsWrongState() || slices.ContainsFunc(doubled, isWorse) {
+		return
+	}
+	v.Harm, v.Expected, v.Seen = describeHarm(state)
+	addOthers(v, doubled)
+	v.Sentence = state.Sentence + " " + v.Sentence
+	v.Rows, v.Offer = append(changedRows(state), v.Rows...), verdict.Fix{}
 }
 
 // addOthers adds further places to a headline.

@@ -150,3 +150,21 @@ func TestASuccessWithoutItsRowsIsCalledLost(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 }
+
+func TestAWrongStateLeadsSpareRowsAndKeepsTheNamesOfTheHarms(t *testing.T) {
+	const open = `baskets.status is "open" instead of "ordered"`
+	state := effect.Difference{
+		Place: effect.Place{Table: "baskets", Column: "status"}, Class: effect.Effect, During: effect.Tested, Existing: true, Headline: open, Rank: 2,
+	}
+	spare := effect.Difference{
+		Place: effect.Place{Table: "addresses"}, Class: effect.Effect, During: effect.Tested, More: true, Expected: "1", Seen: "2", Rank: 4,
+	}
+	paid := spare
+	paid.Carries = true
+	for want, doubled := range map[string]effect.Difference{open + "; 2 new rows in addresses instead of 1": spare, "2 new rows in addresses instead of 1": paid} {
+		got := JudgeEffects(effect.Comparison{Differences: []effect.Difference{state, doubled}}).Violated
+		if got[0].Harm != want || got[0].Invariant != idAtMostOnce || got[0].Harms != "doubled addresses" || got[1].Harms != "lost baskets.status" {
+			t.Errorf("want %s: %+v", want, got)
+		}
+	}
+}

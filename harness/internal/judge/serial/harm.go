@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // This file chooses the difference in the data that a reader should see first. No verdict depends on it.
@@ -46,23 +47,27 @@ const (
 	rankOfCounter = 4
 )
 
-// rankOfCell puts an overdraft first, then what was taken from, other amounts, words, and last counters and times.
+// rankOfCell puts an overdraft first, then what was taken from, other amounts, states, and last counters and times.
+// A value that is back where it was is a state, whatever it looks like.
 func rankOfCell(l line) int {
 	now, err := strconv.ParseFloat(l.Here, 64)
 	was, _ := strconv.ParseFloat(l.was, 64)
 	isNumber := err == nil && l.Changed // a new member has moved no amount
 	isGenerated := slices.ContainsFunc(append([]string{l.Here}, l.Then...), func(v string) bool { return v == filled || v == replaced })
-	return slices.Index([]bool{isNumber && now < 0, isNumber && now < was, isNumber && now > was+2, !isNumber && !isGenerated, isNumber, true}, true)
+	isState := !isNumber && !isGenerated || l.Changed && l.Here == l.was
+	return slices.Index([]bool{isNumber && now < 0, isNumber && now < was, isNumber && now > was+2, isState, isNumber, true}, true)
 }
 
-// rankOfCount puts calls and messages first, then rows with an amount, and last those that seem to store an answer.
+// rankOfCount puts calls and messages first, then rows with an amount, rows that the service reads again, and last those
+// that seem to store an answer.
 func (x *explanation) rankOfCount(l line) int {
 	stored := false
 	for column, value := range l.row.Values {
 		isStatus := slices.ContainsFunc(x.end.Answers, func(a Answer) bool { return fmt.Sprint(a.shown()) == value })
 		stored = stored || isStatus || strings.Contains(column, ".")
 	}
-	return slices.Index([]bool{l.row.isSent(), l.Added && !stored, !stored, true}, true)
+	hasAmount, isRead := l.Added && !stored, !stored && effect.IsAmong(l.row.Table, x.end.Read)
+	return slices.Index([]bool{l.row.isSent(), hasAmount && isRead, hasAmount, isRead, !stored, true}, true)
 }
 
 func (l line) before() string {

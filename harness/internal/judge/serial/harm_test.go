@@ -38,6 +38,7 @@ func TestTheHarmIsTheWorstValueAndNoLineShowsWhatAllRunsShare(t *testing.T) {
 		"keys.text is a text of 60 characters instead of b":          {"keys 1 text a>b", "keys 1 text a>b", "keys 1 text a>" + strings.Repeat("s", 60)},
 		"2 new rows in fees instead of 1":                            {"fees + cents 5", "fees + cents 7", "fees + cents 5, fees + cents 7"},
 		"2 new rows in votes instead of 1":                           {"polls 1 v 0>1, votes + n 5", "polls 1 v 0>1, votes + n 5", "polls 1 v 0>2, votes + n 5, votes + n 5"},
+		"carts.state is 1 again":                                     {"carts 1 state 1>2", "carts 1 state 1>2", "carts 1 state 1>1, places + town x"},
 		"fees.cents is 6 instead of 5 or 7":                          {"fees + cents 5", "fees + cents 7", "fees + cents 6"},
 		"A row of carts is still there":                              {"carts 1 n 1>", "carts 1 n 1>", "carts 1 n 1>2"},
 		"posts.state is deleted instead of live":                     {"posts 1 state new>live", "posts 1 state new>live", "posts 1 state new>deleted"},
@@ -86,5 +87,28 @@ func TestTheHarmInADocumentLeadsAndNotItsVersion(t *testing.T) {
 		if got != want || !strings.Contains(fmt.Sprint(compared.Lines), "posts 1: doc.") {
 			t.Errorf("want %s\ngot  %s\n%v", want, got, compared.Lines)
 		}
+	}
+}
+
+func TestRowsThatTheServiceReadsLeadThoseOfALog(t *testing.T) {
+	once := []string{"activity + what in", "shifts + note early"}
+	var o Orders
+	o.Add(ended(0, []int{0, 1}, [2]int{200, 200}, once...))
+	e := ended(1, nil, [2]int{200, 200}, slices.Concat(once, once)...)
+	e.Read = []string{"public.shifts"}
+	if got, _, _ := Describe(&o, e, []string{"a", "b"}); got != "2 new rows in shifts instead of 1" {
+		t.Error(got)
+	}
+}
+
+func TestAnswersThatDoNotFitTheRowsSayWhatHappened(t *testing.T) {
+	const deleted = "users 1 name ann>"
+	var o Orders
+	o.Add(ended(0, []int{0, 1}, [2]int{200, 204}, deleted, "edits + name bea"))
+	o.Add(ended(0, []int{1, 0}, [2]int{404, 204}, deleted))
+	o.Add(ended(0, []int{1}, [2]int{0, 204}, deleted))
+	got, details, _ := Describe(&o, ended(0, nil, [2]int{200, 204}, deleted), []string{"PUT /user", "DELETE /user"})
+	if got != "PUT /user was answered 200, although DELETE /user had deleted the row of users" || !strings.Contains(details, "it gets 404") {
+		t.Error(got, details)
 	}
 }

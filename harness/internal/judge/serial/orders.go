@@ -16,7 +16,8 @@ type End struct {
 	Order   []int
 	Answers []Answer // by request
 	Rows    []Row
-	Drawn   []Drawn `json:",omitempty"`
+	Drawn   []Drawn  `json:",omitempty"`
+	Read    []string `json:",omitempty"` // of a schedule: the tables that the steps of the service read
 
 	WorkOnly bool `json:",omitempty"` // the values in answers do not count, nor the new rows of a refused request
 	AnyOrder bool `json:",omitempty"` // all orders of the requests must leave the same rows

@@ -76,7 +76,49 @@ func (x *explanation) wrongAnswers() harm {
 	if !slices.ContainsFunc(x.lines, func(l line) bool { return l.Differs }) {
 		return harm{}
 	}
-	return harm{"The requests were answered " + strings.Join(all, " and "), "No order of the requests gives these answers with these rows."}
+	together := harm{"No order of the requests is answered " + strings.Join(all, " and ") + " and leaves these rows", ""}
+	return cmp.Or(x.answerAgainstRows(), together)
+}
+
+// answerAgainstRows names the request whose answer does not fit the serial order that leaves the same rows.
+func (x *explanation) answerAgainstRows() harm {
+	answers, rows := x.lines[:len(x.names)], x.lines[len(x.names):]
+	for n, s := range x.serial {
+		differs := func(l line) bool { return !l.matches(l.Then[n]) }
+		request := slices.IndexFunc(answers, differs)
+		turn := slices.Index(s.Order, request)
+		if turn < 1 || slices.ContainsFunc(rows, differs) {
+			continue
+		}
+		earlier := Name(s.Order[:turn], x.names)
+		did := "the rows show that " + earlier + " came first"
+		if table := x.tableOfDeletedRow(s.Order[:turn]); table != "" {
+			did = earlier + " had deleted the row of " + table
+		}
+		return harm{
+			fmt.Sprintf("%s was answered %s, although %s", capitalize(x.names[request]), answers[request].Here, did),
+			fmt.Sprintf("Sent after %s, it gets %s.", earlier, answers[request].Then[n]),
+		}
+	}
+	return harm{}
+}
+
+// tableOfDeletedRow names the tables of which some requests in turn delete a row that the schedule has deleted too.
+func (x *explanation) tableOfDeletedRow(order []int) string {
+	var tables []string
+	for _, e := range x.orders.ends {
+		if !slices.Equal(e.Order, order) {
+			continue
+		}
+		s := x.orders.state(e)
+		for at := range s.before {
+			if !slices.Contains(tables, at.table) && s.lacksRow(at) && x.here.lacksRow(at) {
+				tables = append(tables, at.table)
+			}
+		}
+	}
+	slices.Sort(tables)
+	return strings.Join(tables, " and ")
 }
 
 // short is a value in a sentence. It cuts none, since a part of a secret would not be redacted.

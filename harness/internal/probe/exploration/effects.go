@@ -209,6 +209,7 @@ func (x *rig) addChanges(
 			changes.Operations = x.observer.AllowForFailedJobs(changes, x.observer.JobsGivenUp(ctx))
 		}
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
+		changes.Read = explore.TablesRead(x.stage)
 		return x.observer.Model().Compare(changes)
 	}
 	c := compare(ended.Window)

@@ -76,6 +76,7 @@ func (c *requestGroup) conclude(
 		f.Changes = c.sentByDeliveries(ended.Window)
 		end, err := c.describe(ctx, ended, plays)
 		end.AnyOrder = x.bed.Target.AnyOrder && (x.opts.rivals == nil || c.events)
+		end.Read = explore.TablesRead(x.stage)
 		f.End = &end
 		if err == nil {
 			out, err = rule(f)

@@ -24,6 +24,7 @@ type access struct {
 	durable       int    // number of the step that committed it; 0 if none did
 	undone        int    // number of the step that rolled it back
 	read, wrote   values
+	inTurn        inTurn
 }
 
 func (a *access) isSQL() bool { return a.Store.Traits().SQL }

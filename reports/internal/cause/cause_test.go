@@ -199,7 +199,7 @@ func TestAJobThatEndsInAnotherTransactionIsTheCause(t *testing.T) {
 	}
 	outcome := schedule.Outcome{Executions: 1, Violated: []schedule.Violation{{Invariant: twice}}}
 	got := OfCrash(steps, schedule.CrashPoint{Step: 5, Fault: "kill-server", Saw: "done", Final: "done", Tries: 1, Outcome: outcome})
-	if got.Advice != finishWithWork || !strings.Contains(got.Facts, "step 4 (UPDATE accounts), and 1 before them") {
+	if got.Advice != finishWithWork || !strings.Contains(got.Facts, "step 4 (UPDATE accounts), and earlier writes to keys") {
 		t.Error(got)
 	}
 }

@@ -68,10 +68,14 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	if t.partial {
 		nothing = "no write that Idemstorm can read"
 	}
-	c.Facts = fmt.Sprintf("Done before the fault: %s. Not done: %s.", cmp.Or(listLast(durable), nothing), cmp.Or(list(missing), nothing))
-	if len(unsure) > 0 {
-		c.Facts += " Perhaps done: " + list(unsure) + "."
+	lost := stillMissing(slices.Concat(unsure, missing), point.Outcome)
+	rest := "Not done: " + cmp.Or(list(missing), nothing) + "."
+	if len(lost) > 0 {
+		rest = "Missing at the end: " + list(lost) + "."
+	} else if len(unsure) > 0 {
+		rest += " Perhaps done: " + list(unsure) + "."
 	}
+	c.Facts = fmt.Sprintf("Done before the fault: %s. %s", cmp.Or(listLast(durable), nothing), rest)
 	c.Conclusion, c.Advice = crashed{point, durable, missing}.explain()
 	if beside := (crashed{point, durable, missing}).besideTransaction(steps); beside != "" {
 		c.Conclusion, c.Advice = beside, useTransaction
@@ -90,7 +94,7 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	if point.Step >= 1 && point.Step <= len(steps) {
 		c.addPlace(point.Step, steps[point.Step-1])
 	}
-	for _, a := range slices.Concat(missing[:min(len(missing), 1)], durable[max(len(durable)-1, 0):]) {
+	for _, a := range slices.Concat(lost[:min(len(lost), 1)], missing[:min(len(missing), 1)], durable[max(len(durable)-1, 0):]) {
 		c.addPlace(a.number, a.Step)
 	}
 	return c

@@ -123,7 +123,7 @@ func (p played) lockOverwritten() Cause {
 
 // readBeforeLock finds a request that relied on a read from before it had the lock.
 func (p played) readBeforeLock() Cause {
-	for _, r := range p.where(func(r *access) bool { return r.verb == "" && (r.none || r.read.sayNo()) }) {
+	for _, r := range p.where(func(r *access) bool { return r.verb == "" && (r.none || r.read.sayNo()) && r.mayHaveDecided() }) {
 		locked := p.tookLock(r.Actor)
 		written := p.first(func(w *access) bool {
 			return w.Actor != r.Actor && w.object == r.object && w.durable > r.ended && w.durable <= locked && p.twin(w) != nil

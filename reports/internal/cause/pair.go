@@ -50,8 +50,18 @@ func (p played) outdatedReads() (found []outdated) {
 			unless(!o.read.none), unless(o.isLate()), -o.read.number,
 		}
 	}
-	slices.SortStableFunc(found, func(a, b outdated) int { return slices.Compare(rank(a), rank(b)) })
+	slices.SortStableFunc(found, func(a, b outdated) int {
+		return cmp.Or(slices.Compare(p.rankInTurn(a), p.rankInTurn(b)), slices.Compare(rank(a), rank(b)))
+	})
 	return found
+}
+
+// rankInTurn is equal for all reads of a schedule that was not compared.
+func (p played) rankInTurn(o outdated) []int {
+	if !o.read.inTurn.differs || o.read.stopsRequest() {
+		return o.read.rankInTurn()
+	}
+	return append(o.read.rankInTurn(), unless(p.endsDifferently(o.read.object)), unless(!addsInPlace(o.write, o.read)))
 }
 
 // unless sorts first what has a property.
@@ -91,10 +101,11 @@ func (p played) unlockedInPair() Cause {
 
 func (p played) unlockedRead() Cause {
 	found := p.outdatedReads()
-	if len(found) == 0 {
+	at := slices.IndexFunc(found, func(o outdated) bool { return o.read.mayHaveDecided() })
+	if at < 0 {
 		return Cause{}
 	}
-	o := found[0]
+	o := found[at]
 	reader, other := p.Actors[o.read.Actor], p.Actors[o.missed.Actor]
 	how := "without a lock"
 	if lockingRows.MatchString(o.read.SQL) && !o.read.InTransaction {

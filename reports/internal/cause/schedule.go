@@ -103,6 +103,7 @@ func read(s *schedule.Schedule) played {
 			p.add(e, released+1, at+1)
 		}
 	}
+	p.addInTurn()
 	return p
 }
 
@@ -484,22 +485,33 @@ func both(a, b *access) string {
 // mostListed is how many writes a cause names.
 const mostListed = 3
 
-// listLast names the writes that came last.
+// listLast names the writes that came last, and the objects of the earlier ones.
 func listLast(writes []*access) string {
 	if earlier := len(writes) - mostListed; earlier > 0 {
-		return fmt.Sprintf("%s, and %d before them", list(writes[earlier:]), earlier)
+		return fmt.Sprintf("%s, and earlier writes to %s", list(writes[earlier:]), objectsOf(writes[:earlier]))
 	}
 	return list(writes)
 }
 
-// list names the first writes.
+// list names the first writes, and the objects of the later ones.
 func list(writes []*access) string {
 	var names []string
 	for _, a := range writes[:min(len(writes), mostListed)] {
 		names = append(names, fmt.Sprintf("step %d (%s %s)", a.number, a.verb, strings.TrimPrefix(a.object, a.verb+" ")))
 	}
 	if len(writes) > mostListed {
-		names = append(names, fmt.Sprintf("and %d more", len(writes)-mostListed))
+		names = append(names, "and later writes to "+objectsOf(writes[mostListed:]))
 	}
 	return strings.Join(names, ", ")
+}
+
+func objectsOf(writes []*access) string {
+	var objects []string
+	for _, a := range writes {
+		objects = schedule.AddNew(objects, a.object)
+	}
+	if len(objects) > mostListed {
+		return strings.Join(objects[:mostListed], ", ") + " and elsewhere"
+	}
+	return strings.Join(objects, ", ")
 }

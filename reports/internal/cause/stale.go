@@ -38,14 +38,32 @@ func (s staleRead) precedes(w *access) bool {
 	return w.Actor == s.read.Actor && w.number > s.read.number || w.Actor == s.other.Actor && w.number > s.other.number
 }
 
-// staleReadsOfHarm keeps those of the tables that end like no serial order, if there are any. Each request may also
-// read and save a session.
-func (p played) staleReadsOfHarm() []staleRead {
-	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return !p.endsDifferently(s.read.object) })
-	if len(found) == 0 {
-		return p.staleReads()
+// decidingReads lists the stale reads that may have decided the race. A read that stops its request in turn is proved.
+// Without one, it keeps those of the tables that end like no serial order, since each request may also save a session.
+func (p played) decidingReads() []staleRead {
+	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return !s.read.mayHaveDecided() || !s.other.mayHaveDecided() })
+	for _, isLikelier := range []func(staleRead) bool{
+		func(s staleRead) bool { return s.compared().stopsRequest() },
+		func(s staleRead) bool { return p.endsDifferently(s.read.object) },
+	} {
+		if slices.ContainsFunc(found, isLikelier) {
+			return slices.DeleteFunc(found, func(s staleRead) bool { return !isLikelier(s) })
+		}
 	}
 	return found
+}
+
+// compared is the one of the two reads that is known to differ in turn, or else the first.
+func (s staleRead) compared() *access {
+	if s.other != nil && s.other.inTurn.differs && !s.read.inTurn.differs {
+		return s.other
+	}
+	return s.read
+}
+
+// rankInTurn is equal for all stale reads of a schedule that was not compared.
+func (s staleRead) rankInTurn() []int {
+	return append(s.compared().rankInTurn(), unless(!addsInPlace(s.write, s.compared())))
 }
 
 func (p played) staleReadOf(object string) (s staleRead, found bool) {
@@ -71,16 +89,20 @@ func (s staleRead) hasLock() bool { return s.read.locksRows() || s.other.locksRo
 // absent says that the reads looked for something, and did not find it.
 func (s staleRead) absent() bool { return s.read.none || s.read.read.sayNo() }
 
-// values are those that the write has changed, or else all if they are few.
+// values are those that the write has changed, or else those that differ in turn, or else all if they are few.
 func (s staleRead) values() values {
 	_, assignments, _ := strings.Cut(strings.ToLower(noise.ReplaceAllString(s.write.SQL, "")), " set ")
 	assignments, _, _ = strings.Cut(assignments, " where ")
-	changed := s.read.read.where(func(v value) bool {
+	differing, candidates := s.compared().inTurn.values, s.read.read
+	if len(differing) > 0 {
+		candidates = differing
+	}
+	changed := candidates.where(func(v value) bool {
 		named := regexp.MustCompile(`\b` + regexp.QuoteMeta(strings.ToLower(strings.ToValidUTF8(v.column, ""))) + ` ?=`)
 		return named.MatchString(assignments) && !slices.Contains(s.write.wrote, v)
 	})
-	if len(changed) == 0 && len(s.read.read) <= mostValues {
-		return s.read.read
+	if len(changed) == 0 && (len(differing) > 0 || len(candidates) <= mostValues) {
+		return candidates
 	}
 	return changed
 }
@@ -138,8 +160,9 @@ func (p played) explainStale(s staleRead, advice string) Cause {
 	return c
 }
 
-// guards lists the stale reads that may have decided on the work that was done twice, the likeliest first: a row that was
-// missing and then inserted; what was written with the work or soonest after it; the later read.
+// guards lists the stale reads that may have decided on the work that was done twice, the likeliest first. Where the
+// results in turn do not tell, that is a row that was missing and then inserted; what was written with the work or soonest
+// after it; the later read.
 func (p played) guards() []staleRead {
 	twice := p.doubled()
 	if byCall(p.Outcome.Violated[0]) {
@@ -153,9 +176,9 @@ func (p played) guards() []staleRead {
 		missingRow := s.absent() && s.write.does("INSERT")
 		return []int{unless(missingRow), unless(s.write.durable >= began), s.write.durable, unless(s.absent()), unless(s.write.does("INSERT"))}
 	}
-	found := slices.DeleteFunc(p.staleReadsOfHarm(), func(s staleRead) bool { return s.other.number > ended })
+	found := slices.DeleteFunc(p.decidingReads(), func(s staleRead) bool { return s.other.number > ended })
 	slices.SortStableFunc(found, func(a, b staleRead) int {
-		return cmp.Or(slices.Compare(rank(a), rank(b)), b.read.number-a.read.number)
+		return cmp.Or(slices.Compare(a.rankInTurn(), b.rankInTurn()), slices.Compare(rank(a), rank(b)), b.read.number-a.read.number)
 	})
 	return found
 }
@@ -197,10 +220,12 @@ func (p played) bothRead() Cause {
 
 // lostUpdate gives advice only if one table is read and then updated. Of several, the steps do not tell the right one.
 func (p played) lostUpdate() Cause {
-	found := slices.DeleteFunc(p.staleReadsOfHarm(), func(s staleRead) bool {
-		return s.write.verb != "UPDATE" || p.twin(s.write) == nil
+	found := slices.DeleteFunc(p.decidingReads(), func(s staleRead) bool {
+		return s.write.verb != "UPDATE" || p.twin(s.write) == nil || p.isOutranked(s)
 	})
-	slices.SortStableFunc(found, func(a, b staleRead) int { return unless(!a.hasLock()) - unless(!b.hasLock()) })
+	slices.SortStableFunc(found, func(a, b staleRead) int {
+		return cmp.Or(unless(!a.hasLock())-unless(!b.hasLock()), slices.Compare(a.rankInTurn(), b.rankInTurn()))
+	})
 	switch {
 	case len(found) == 0:
 		return Cause{}
@@ -213,6 +238,13 @@ func (p played) lostUpdate() Cause {
 		c.Conclusion = "The second write replaced the first, so one update is lost."
 	}
 	return c
+}
+
+// isOutranked reports whether the results in turn speak more for the read of another table.
+func (p played) isOutranked(s staleRead) bool {
+	return slices.ContainsFunc(p.decidingReads(), func(other staleRead) bool {
+		return other.read.object != s.read.object && slices.Compare(other.rankInTurn(), s.rankInTurn()) < 0
+	})
 }
 
 // readsAgain reports whether the other request reads a new value before its own write, so that only its check is stale.

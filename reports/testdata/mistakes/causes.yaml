@@ -23,7 +23,7 @@ wallet-answer-saved-after-commit: ['Not done: step \d+ \(\w+ idempotency_keys\).
 shop-answer-saved-after-commit: ['Not done: step \d+ \(\w+ idempotency_keys\).* repeated the part that was done. Commit the writes to the database in one']
 wallet-commit-error-ignored: ['answered before these writes were committed, or ignored their error']
 late-commit-not-awaited: ['answered before these writes were committed, or ignored their error']
-shop-answer-saved-before-work: ['UPDATE idempotency_keys\).* Not done: .* found the saved part']
+shop-answer-saved-before-work: ['UPDATE idempotency_keys\).* (Not done|Missing at the end): .* found the saved part']
 shop-key-deleted-on-error: ['deleted the key after the error']
 wallet-balance-read-then-written: ['is read, changed in the program and written back']
 gifts-stock-read-then-written: ['is read, changed in the program and written back']

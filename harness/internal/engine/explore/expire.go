@@ -114,7 +114,7 @@ func (r *scheduleRun) expire(h *heldStep) {
 		}
 	}
 	r.actors[h.step.Actor].play.Passed = !r.open
-	r.end(h, schedule.Ended{End: wire.Answered.String(), Tags: []string{h.expires.Drop(ctx)}})
+	r.end(h, schedule.Ended{End: wire.Answered.String(), Tags: []string{h.expires.Drop(ctx)}}, nil)
 }
 
 // ExpireLocks lets the time pass for which the locks of a key live: nobody works on it any more.

@@ -151,7 +151,7 @@ func (r *scheduleRun) stepEnded(w connection, s *step.Step, o step.Outcome) (res
 		r.events.aborted = append(r.events.aborted, h.step.Actor)
 	}
 	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code, None: o.None, Duplicate: o.Duplicate}
-	return r.end(h, withValues(ended, s.SQL, o.Row, nil))
+	return r.end(h, withValues(ended, s.SQL, o.Row, nil), o.Row)
 }
 
 // SharesMemory tells whether the service has called the URL in MemorySteps.

@@ -154,5 +154,5 @@ func (r *scheduleRun) interpretedEnded(w connection, s *step.Step, o step.Outcom
 	}
 	r.noteReply(h, fmt.Sprint(o.Tags, o.Rows, o.Code))
 	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code, InFunction: result.InFunction}
-	return r.end(h, withValues(ended, s.SQL, o.Row, result.Bound))
+	return r.end(h, withValues(ended, s.SQL, o.Row, result.Bound), o.Row)
 }

@@ -24,7 +24,7 @@ func playWrite(r *scheduleRun, form string, value int, ended schedule.Ended) (po
 	r.markPoll(h)
 	err = r.Release(s)
 	r.noteReply(h, "the same reply")
-	r.end(h, ended)
+	r.end(h, ended, nil)
 	return h.polls, err
 }
 

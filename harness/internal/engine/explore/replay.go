@@ -30,6 +30,9 @@ func Replay(ctx context.Context, system System, s *schedule.Schedule) (*schedule
 	}
 	again := newSchedule(trace)
 	again.Name, again.Setup, again.Actors, again.GaveUp = s.Name, s.Setup, s.Actors, s.GaveUp
+	if slices.EqualFunc(again.Steps, s.Steps, func(a, b schedule.Taken) bool { return stepID(a.Step) == stepID(b.Step) }) {
+		again.InTurn = s.InTurn // it names steps by their numbers
+	}
 	return again, nil
 }
 

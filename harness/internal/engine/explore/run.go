@@ -37,6 +37,7 @@ type scheduleRun struct {
 	changes  int             // counts changes
 	expiring []expiryKey     // keys that have expired in this schedule or may do so
 	took     []schedule.Step // those that have ended
+	replied  []reply         // the steps of stores, in the order in which they have ended
 	lasting  lastingFault
 	// saved tells whether the work of the first actor is there, once a fault has struck it that its server survives; nil if that cannot be told.
 	saved func(context.Context, Case) bool
@@ -322,8 +323,9 @@ func without(list []*heldStep, h *heldStep) []*heldStep {
 	return slices.DeleteFunc(list, func(other *heldStep) bool { return other == h })
 }
 
-// end records how a held step ended. If resume is not nil, the end of the answer must be kept back until it is closed. The caller holds mu.
-func (r *scheduleRun) end(h *heldStep, ended schedule.Ended) (resume <-chan struct{}) {
+// end records how a held step ended, and the first row of its result. If resume is not nil, the end of the answer must be kept back until it is closed.
+// The caller holds mu.
+func (r *scheduleRun) end(h *heldStep, ended schedule.Ended, row []wire.Value) (resume <-chan struct{}) {
 	// A deadlock may have let this statement go on. The error of the other one, which no longer waits, comes later.
 	if _, waited := r.blocked[h]; waited {
 		r.blocked = nil
@@ -342,6 +344,9 @@ func (r *scheduleRun) end(h *heldStep, ended schedule.Ended) (resume <-chan stru
 	r.noteChange(h)
 	ended.Step = h.step
 	r.events.Ended = append(r.events.Ended, ended)
+	if h.step.Kind != schedule.Expire {
+		r.replied = append(r.replied, reply{ended, row})
+	}
 	r.notify()
 	if !r.stage.sharing.Load() || r.open || h.step.Actor == r.turn || ended.End != wire.Answered.String() {
 		return nil

@@ -13,7 +13,7 @@ func TestEachAnswerThatIsKeptBackForOneActorIsPassedOn(t *testing.T) {
 	r.stage.sharing.Store(true)
 	var kept []<-chan struct{}
 	for range 2 {
-		kept = append(kept, r.end(&heldStep{step: schedule.Step{Actor: 1}}, schedule.Ended{End: wire.Answered.String()}))
+		kept = append(kept, r.end(&heldStep{step: schedule.Step{Actor: 1}}, schedule.Ended{End: wire.Answered.String()}, nil))
 	}
 	r.resumeNext()
 	for i, resume := range kept {

@@ -96,12 +96,13 @@ func (s *search) noteDiverged() {
 
 // show adds the violating schedule to the result, shortened if there is time.
 func (s *search) show(ctx context.Context, shorten bool) {
+	shown := *s.found
 	if shorten && ctx.Err() == nil {
-		s.shorten(ctx)
-	} else {
-		s.result.Schedule = newSchedule(*s.found)
+		shown = s.shortened(ctx)
+		s.playInTurn(ctx, shown)
 	}
-	s.result.Schedule.GaveUp = s.gaveUp
+	s.result.Schedule = newSchedule(shown)
+	s.result.Schedule.GaveUp, s.result.Schedule.InTurn = s.gaveUp, s.compareInTurn(shown)
 }
 
 type search struct {
@@ -120,6 +121,7 @@ type search struct {
 	lastStep int           // the value of spent at which it ends after a proof; 0 without one
 	result   schedule.Result
 	found    *Trace          // the first violating schedule, among those of the highest severity
+	inTurn   []Trace         // schedules whose actors did not overlap, one for each order
 	gaveUp   bool            // in that schedule, a request was made to wait until it gave up
 	diverged int             // schedules that the server did not repeat
 	why      string          // how the first of them differed
@@ -341,6 +343,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 		return trace, err
 	}
 
+	s.noteInTurn(trace)
 	if bound := s.strategy.bound(); bound != schedule.Unbounded && bound < s.from {
 		return trace, nil
 	}
@@ -375,8 +378,8 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 // shortenSchedules bounds the search for a shorter counterexample. If it finds none, the first one is shown.
 const shortenSchedules = 3000
 
-// shorten looks for a schedule that breaks the same invariant with the fewest preemptions, because that is the easiest to read.
-func (s *search) shorten(ctx context.Context) {
+// shortened looks for a schedule that breaks the same invariant with the fewest preemptions, because that is the easiest to read.
+func (s *search) shortened(ctx context.Context) Trace {
 	best := *s.found
 	o := s.opts
 	o.Preemptions = best.Preemptions() - 1
@@ -398,6 +401,9 @@ func (s *search) shorten(ctx context.Context) {
 				b.restart()
 				continue
 			}
+			if err == nil {
+				s.noteInTurn(trace)
+			}
 			asBad := result.Severity(trace.Outcome.Violated) >= result.Severity(s.found.Outcome.Violated)
 			if err == nil && asBad && trace.Outcome.Breaks(s.found.Outcome.Violated[again].Invariant) {
 				best = trace
@@ -408,7 +414,7 @@ func (s *search) shorten(ctx context.Context) {
 			}
 		}
 	}
-	s.result.Schedule = newSchedule(best)
+	return best
 }
 
 // open adds reasons why the claim stays open, each once.

@@ -70,8 +70,9 @@ type Stage struct {
 	gates    int
 	sharing  atomic.Bool // there is a gate that several actors use
 	current  atomic.Pointer[scheduleRun]
-	holding  atomic.Bool             // the current schedule holds steps
-	acting   atomic.Pointer[Process] // see ActingProcess
+	latest   atomic.Pointer[scheduleRun] // stays after its end
+	holding  atomic.Bool                 // the current schedule holds steps
+	acting   atomic.Pointer[Process]     // see ActingProcess
 	jobs     jobs
 	inner    innerWaits
 	shape    shape
@@ -246,6 +247,7 @@ func (s *Stage) begin(ctx context.Context, scenario Scenario) (*scheduleRun, err
 	if !s.current.CompareAndSwap(nil, r) {
 		return nil, errors.New("another schedule is still running")
 	}
+	s.latest.Store(r)
 	s.holding.Store(true)
 	if err := r.startJobs(ctx); err != nil {
 		return nil, errors.Join(err, r.releaseAll(ctx))

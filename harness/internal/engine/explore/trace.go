@@ -27,6 +27,7 @@ type Trace struct {
 	Outcome  schedule.Outcome
 	Notes    []string
 	Unseen   []schedule.Answer // answers of actors that sent no statement
+	replies  []reply           // nil if the run does not know them
 	parallel bool              // see Moment
 	effects  []effect          // of the steps
 	waits    []waiting         // for others, of requests that may give up
@@ -138,6 +139,9 @@ func play(ctx context.Context, system System, c stepPolicy) (trace Trace, err er
 	trace.walk, _ = c.(*switchWalk)
 	trace.done = ctx.Done()
 	err = trace.follow(ctx, run, c)
+	if r, knows := run.(replier); knows {
+		trace.replies = r.replies()
+	}
 	outcome, finishErr := run.Finish(ctx)
 	trace.Outcome = outcome
 	if finishErr != nil && (err == nil || errors.Is(err, errRedundant) || errors.Is(err, errLearned)) {

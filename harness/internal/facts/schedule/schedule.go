@@ -29,6 +29,22 @@ type Schedule struct {
 	Outcome     Outcome           `json:"outcome"`
 	// Switches are the orderings that matter in a schedule of long requests. A replay follows them instead of Steps.
 	Switches []Switch `json:"switches,omitempty"`
+	// InTurn says what the actors do differently when they do not overlap. It lacks those that never ran last.
+	InTurn []InTurn `json:"in_turn,omitempty"`
+}
+
+// InTurn compares one actor of a race with a schedule in which it began after the others had ended.
+type InTurn struct {
+	Actor      int             `json:"actor"`
+	SkipsWrite bool            `json:"skips_write,omitempty"` // it then leaves out a write
+	Reads      []DifferentRead `json:"reads,omitempty"`       // those that then have another result
+}
+
+// DifferentRead is a step of a race whose result differs when the actors run one after the other.
+type DifferentRead struct {
+	Step      int     `json:"step"`                 // from 1
+	OtherRows bool    `json:"other_rows,omitempty"` // the number of rows differs, or the kind of reply
+	Values    *Values `json:"values,omitempty"`     // otherwise the columns that differ, as the race has read them
 }
 
 // Switch gives the turn to another actor.

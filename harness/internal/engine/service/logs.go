@@ -34,17 +34,22 @@ func MarkLogs(bed *testbed.Testbed) (marks LogMarks) {
 	return marks
 }
 
-// Since returns a few lines that were written after the marks: from the last error on, or else the last ones.
-func (marks LogMarks) Since() []string { return explaining(marks.Text()) }
+// Since returns a few lines that were written after the marks: the error of one of the statements that have failed, or
+// else from the last error on, or else the last lines.
+func (marks LogMarks) Since(failed ...string) []string { return explaining(marks.Text(), failed...) }
 
 // accessLine matches a line that only lists a request and its status, in the forms of Apache and of morgan.
 var accessLine = regexp.MustCompile(`(?m)^(.*"[A-Z]+ /\S* HTTP/[\d.]+" \d{3}\b.*|[A-Z]+ /\S* \d{3} [\d.]+ ms.*)$`)
 
 // explaining picks the lines of a log that may explain a finding.
-func explaining(text string) []string {
+func explaining(text string, failed ...string) []string {
 	const all = math.MaxInt32
 	plain := strings.Join(process.Tail(text, all), "\n") // without colours
-	lines := process.Tail(accessLine.ReplaceAllString(plain, ""), shownLines)
+	lines := withoutOtherStatements(process.Tail(accessLine.ReplaceAllString(plain, ""), all), failed)
+	if around := aroundFailed(lines, failed); around != nil {
+		return around
+	}
+	lines = process.Tail(strings.Join(lines, "\n"), shownLines)
 	at := slices.IndexFunc(lines, func(line string) bool { return !traceLine.MatchString(line) })
 	if at > 0 && process.LastError(lines[:at+1]) == at { // the end of a trace, which Python writes before its error
 		return lines[at:]

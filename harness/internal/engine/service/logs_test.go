@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -41,5 +42,26 @@ func TestTheLinesOfALogBeginWithAnErrorThatFollowsItsTrace(t *testing.T) {
 	const log = "  File \"app.py\", line 9, in save\n    return rows[name]\n           ^^^^\nKeyError: 'pen'\n"
 	if got := explaining(log); !slices.Equal(got, []string{"KeyError: 'pen'"}) {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestALogQuotesTheStatementThatFailed(t *testing.T) {
+	const (
+		look    = `query: SELECT id, last_error FROM jobs WHERE due < '10:00'`
+		insert  = `query: INSERT INTO "orders" (key) VALUES ('a')`
+		refused = "error: duplicate key"
+		aborted = "Error: Failed query: update keys set state = 'failed'"
+	)
+	failed := []string{"INSERT INTO orders (key) VALUES ($1)"}
+	for name, c := range map[string]struct{ log, failed, want []string }{
+		"among others":            {[]string{look, insert, refused, "query: ROLLBACK", look}, failed, []string{insert, refused}},
+		"after its error":         {[]string{look, refused, insert, look}, failed, []string{refused, insert}},
+		"before a later error":    {[]string{insert, refused, " at a", " at b", aborted}, failed, []string{insert, refused, " at a"}},
+		"none is known to fail":   {[]string{look, insert, refused, look}, nil, []string{refused}},
+		"an error that quotes it": {[]string{look, aborted, look}, nil, []string{aborted}},
+	} {
+		if got := explaining(strings.Join(c.log, "\n"), c.failed...); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q", name, got)
+		}
 	}
 }

@@ -56,7 +56,7 @@ func (x *rig) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgement) []s
 	for i, v := range j.Violated {
 		if marks := x.logs.Load(); v.Minor && marks != nil {
 			x.awaitsLog.Do(wait.ForLog)
-			j.Violated[i].Witness = &schedule.Witness{Log: marks.Since()}
+			j.Violated[i].Witness = &schedule.Witness{Log: marks.Since(explore.FailedStatements(x.stage)...)}
 		}
 	}
 	return j.Violated

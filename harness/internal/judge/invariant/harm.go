@@ -161,6 +161,16 @@ func withWorstPlace(v violation, differences []effect.Difference) violation {
 	return v
 }
 
+// withDoubledAmount is withWorstPlace for differences that no further control has confirmed. Only the amount that each
+// execution moves may then lead.
+func withDoubledAmount(v violation, differences []effect.Difference) violation {
+	at := slices.IndexFunc(differences, func(d effect.Difference) bool { return d.Class == effect.Effect && d.More })
+	if at < 0 || !differences[at].Sum || !differences[at].Main {
+		return v
+	}
+	return withWorstPlace(v, slices.DeleteFunc(differences, func(d effect.Difference) bool { return !d.Usual }))
+}
+
 // changedRows are the changes that show a difference.
 func changedRows(d effect.Difference) (rows []history.Row) {
 	for _, e := range d.Example {

@@ -168,3 +168,18 @@ func TestAWrongStateLeadsSpareRowsAndKeepsTheNamesOfTheHarms(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnAmountOfTheWorkLeadsTheRowsOfAKeyWithoutConfirmation(t *testing.T) {
+	log := effect.Difference{
+		Place: effect.Place{Table: "log"}, Class: effect.Effect, During: effect.Tested, More: true, Usual: true, Main: true, Expected: "1", Seen: "2", Rank: 3,
+	}
+	notes, credit := log, log
+	notes.Table, notes.Rank = "notes", 1
+	credit.Place, credit.Sum, credit.Rank, credit.Sentence = effect.Place{Table: "users", Column: "credit"}, true, 1, "users.credit changed by 1000."
+	for want, worst := range map[string]effect.Difference{"users.credit changed by 1000; 2 new rows in log instead of 1": credit, "saved twice": notes} {
+		keyed := violation{Harm: "saved twice", Harms: "doubled log", Rows: []history.Row{{In: "log"}}}
+		if v := withDoubledAmount(keyed, []effect.Difference{worst, log}); v.Harm != want || v.Harms != keyed.Harms {
+			t.Errorf("%+v, want %q", v, want)
+		}
+	}
+}

@@ -77,7 +77,8 @@ type ScheduleFacts struct {
 	Unsaved    []int               `json:"unsaved,omitempty"`     // statuses that were answered before the work was saved
 	Crashes    []verdict.Crash     `json:"crashes,omitempty"`     // without a fault
 	Changes    *effect.Window      `json:"changes,omitempty"`
-	Guess      *Guess              `json:"guess,omitempty"` // came without its work; Events have it as a lost answer
+	Unjudged   *effect.Window      `json:"unjudged,omitempty"` // in place of Changes if the verdict needs none; only for the headline
+	Guess      *Guess              `json:"guess,omitempty"`    // came without its work; Events have it as a lost answer
 
 	// LikeRepetition says that the last retry of a crash point got the answer of a repetition, and that no work is missing.
 	LikeRepetition bool `json:"like_repetition,omitempty"`
@@ -117,6 +118,8 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		case id == recovers.ID && f.Recovery <= 0:
 		case id == idAtMostOnce && found.Status == verdict.Violated && f.Changes != nil:
 			j.violateAs(id, withWorstPlace(found.Violations[0], controls.Compare(*f.Changes).Differences))
+		case id == idAtMostOnce && found.Status == verdict.Violated && f.Unjudged != nil && controls != nil:
+			j.violateAs(id, withDoubledAmount(found.Violations[0], controls.Compare(*f.Unjudged).Differences))
 		case found.Status == verdict.Violated:
 			j.violateAs(id, found.Violations[0])
 		case found.Asked && len(v.Questions) > 0:

@@ -63,6 +63,7 @@ func (x *crashRun) comparePoint(ctx context.Context, c explore.Case, p *endedPoi
 		places, _ = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
 	} else {
 		places = x.guessedCalls(c, p.facts)
+		p.facts.Unjudged = x.unjudgedChanges(p.ended)
 	}
 	return places, ctx.Err() // what an interruption has cut short is not judged
 }

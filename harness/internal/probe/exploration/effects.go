@@ -247,6 +247,18 @@ func (x *rig) addChanges(
 	return c.Effects(), complete
 }
 
+// unjudgedChanges are those of a trial whose verdict is known without them. They cost no further request, and may show
+// a worse harm than the rows of the key. It returns nil if the number of operations is not known.
+func (x *rig) unjudgedChanges(ended operation.Result) *effect.Window {
+	if !x.observer.Active() || x.window == nil || len(x.window.unsettled) > 0 {
+		return nil
+	}
+	changes := ended.Window
+	changes.Operations = x.window.others
+	changes.Done++
+	return &changes
+}
+
 // watchesTick finds out whether a timer has fired during a trial. It reports whether it has had a reason to.
 func (x *rig) watchesTick(ctx context.Context, trial effect.Window) bool {
 	differences := func(m *effect.Model, w effect.Window) []effect.Difference { return m.Compare(w).Differences }

@@ -62,6 +62,9 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	case x.ops.Traits().DeclaresWork || x.stage.HasBackground():
 		found.Places = x.guessedCalls(s.c, facts)
 	}
+	if facts.Changes == nil && !s.erases {
+		facts.Unjudged = x.unjudgedChanges(ended)
+	}
 	if len(found.Places) == 0 && x.hidesSuspect(facts.Changes) {
 		return found, errBookedBack
 	}

@@ -57,7 +57,7 @@ var constraints = map[string]object{
 	"trials.Service.Name":           {"pattern": "^([A-Za-z0-9][A-Za-z0-9._-]*)?$"},
 	"trials.Service.Scenario":       {"type": nil, "anyOf": []object{{"type": "string"}, {"type": "array", "items": object{"type": "string"}}}},
 	"trials.Service.CrashPoints":    {"type": nil, "anyOf": []object{{"type": "boolean"}, {"type": "array", "minItems": 1, "items": object{"type": "string"}}}},
-	"target.Target.Version":         {"enum": []int{0, 1, 2, 3, 4, 5}},
+	"target.Target.Version":         {"enum": []int{0, 1, 2, 3, 4, 5, 6}},
 	"scenarios.Scenario.Name":       {"pattern": "^[a-z][a-z0-9-]{0,63}$"},
 	"scenarios.Scenario.Summary":    {"minLength": 1},
 	"scenarios.Scenario.Invariants": {"anyOf": nil, "type": "array", "minItems": 1, "items": object{"enum": invariant.AllIDs()}},

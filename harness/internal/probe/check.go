@@ -90,7 +90,9 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 		l.Learn(calibration.Calibration{Work: &work})
 		out.tick(duty.Retry, slices.ContainsFunc(c.Facts.Controls, func(w effect.Window) bool { return w.Kind == effect.Repetition }))
 		if t.Route.MayRepeat {
-			if out.Repeats = effect.Classify(c.Facts).Repeats(); len(out.Repeats) > 0 { // no duplicate is tested
+			model := effect.Classify(c.Facts)
+			if out.Repeats = model.Repeats(); len(out.Repeats) > 0 { // no duplicate is tested
+				c.NotChecked = slices.Concat(c.NotChecked, effect.UntestedByproducts(model))
 				out.Open, out.Questions, out.Suspected, out.Suspicions, fits = nil, nil, nil, nil, true
 				return false
 			}

@@ -34,17 +34,6 @@ func (m *Model) isUnprotected() bool {
 	})
 }
 
-// Repeats lists the work that a plain repetition does again: what is shown to be work, or else all that it changes if an
-// execution does nothing more.
-func (m *Model) Repeats() (places []string) {
-	for _, d := range m.controls.Differences {
-		if d.During == Repetition && (d.Class == Effect || d.Usual && (d.Main || d.Steady && len(m.effects()) == 0)) {
-			places = append(places, d.Place.String())
-		}
-	}
-	return places
-}
-
 // isOnlyTrace reports whether the work of a service may be out of sight, so that only a count shows how often it is
 // done: a repetition does all that an execution does, or an execution only keeps a row of which no client is told.
 func (m *Model) isOnlyTrace(count Place, during Kind) bool {

@@ -180,7 +180,11 @@ func (m *Model) workInSession() string {
 	if slices.ContainsFunc(m.changesOfExecutions(), mayBeWork) && len(m.editsOfExecutions()) == 0 {
 		return ""
 	}
-	s, _ := m.facts.Declared.SessionOf(m.fresh[at].sessions[0])
+	return m.changesOnlySession(m.fresh[at])
+}
+
+func (m *Model) changesOnlySession(w *measured) string {
+	s, _ := m.facts.Declared.SessionOf(w.sessions[0])
 	return fmt.Sprintf("changes only the client's session; to compare that, write once: [%s]", s.Place().Declaration())
 }
 
@@ -191,10 +195,21 @@ func (m *Model) OnlySession() (does string) {
 		return ""
 	}
 	upkeep := []string{bySession.name, byClock.name, byTimer.name, byNoWork.name, byNotCompared.name}
+	var firstVisits []string // a user who has never logged in has no earlier time to replace
+	if !slices.ContainsFunc(m.fresh, func(w *measured) bool { return !w.beginsSession() }) {
+		firstVisits = m.setAnew(byClock)
+	}
 	for _, e := range m.controls.Ledger {
-		if !slices.Contains(upkeep, e.Rule) {
+		if !slices.Contains(upkeep, e.Rule) && !slices.Contains(firstVisits, e.Place) {
 			return ""
 		}
 	}
+	if len(firstVisits) > 0 && m.facts.Declared.NoEvidence {
+		return m.changesOnlySession(m.fresh[0])
+	}
 	return m.workInSession()
+}
+
+func (w *measured) beginsSession() bool {
+	return slices.ContainsFunc(w.sessions, func(c Change) bool { return c.Old == nil })
 }

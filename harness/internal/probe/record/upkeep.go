@@ -37,9 +37,10 @@ func (u *upkeep) work(changes []effect.Change) []effect.Change {
 	return slices.DeleteFunc(slices.Clone(changes), effect.OnlyRenews)
 }
 
-// onlySession reports whether a session has changed, and besides at most the time of a visit.
+// onlySession reports whether a session has changed, and besides at most the time of a visit. That may be the user's
+// first one, as in last_login. The check of the route then shows whether a repetition sets that time too.
 func (u *upkeep) onlySession(changes []effect.Change) bool {
-	isWork := func(c effect.Change) bool { return !u.isSession(c) && !notesTime(c) }
+	isWork := func(c effect.Change) bool { return !u.isSession(c) && !setsPresent(c) }
 	return slices.ContainsFunc(changes, u.isSession) && !slices.ContainsFunc(changes, isWork)
 }
 
@@ -86,13 +87,20 @@ func counts(c effect.Change) bool {
 
 // notesTime reports whether an update has only moved times to the present. A first time, as in paid_at, is work.
 func notesTime(c effect.Change) bool {
+	return setsPresent(c) && !slices.ContainsFunc(delta.Of(c.Old, c.New), func(d delta.Delta) bool {
+		_, wasTime := delta.Time(d.Old)
+		return !wasTime
+	})
+}
+
+// setsPresent reports whether an update has written nothing but the present time.
+func setsPresent(c effect.Change) bool {
 	const farthestZone = 15 * time.Hour
 	return c.Old != nil && c.New != nil && !slices.ContainsFunc(delta.Of(c.Old, c.New), func(d delta.Delta) bool {
-		_, wasTime := delta.Time(d.Old)
 		at, _ := delta.Time(d.New) // the zero time is far away
 		ago := time.Since(at).Abs()
 		isNow := d.New != at.Format(time.DateOnly) && ago < farthestZone && (ago-ago.Round(15*time.Minute)).Abs() < time.Minute // in some zone
-		return !wasTime || !isNow
+		return !isNow
 	})
 }
 

@@ -38,14 +38,17 @@ func behaviourOf(k *Kept, asked intent, sent statements) behaviour {
 	b.readRequest(k, fields)
 	b.readChanges(k.Changes, fields)
 	b.writes = slices.DeleteFunc(slices.Clone(b.writes), func(form string) bool { // such as that of a session
-		return !slices.ContainsFunc(b.tables, func(table string) bool {
-			return strings.Contains(form+" ", " "+wordsOf(table[strings.LastIndex(table, ".")+1:])+" ")
-		})
+		return !slices.ContainsFunc(b.tables, func(table string) bool { return namesTable(form, table) })
 	})
 	for _, list := range []*[]string{&b.choices, &b.words, &b.codes, &b.fields, &b.up, &b.down} {
 		*list = setOf(*list)
 	}
 	return b
+}
+
+// namesTable reports whether the form of a statement has the name of a table, with or without its schema.
+func namesTable(form, table string) bool {
+	return strings.Contains(form+" ", " "+wordsOf(table[strings.LastIndex(table, ".")+1:])+" ")
 }
 
 func (b *behaviour) readRequest(k *Kept, fields []request.Field) {

@@ -133,6 +133,7 @@ func (r *recorder) noteSuccess(c *call, k *Kept, a answer) {
 		k.Changes = nil
 	}
 	c.clicked.work, k.OnlySession = workOf(k.Changes), r.upkeep.onlySession(k.Changes)
+	k.trace = r.upkeep.traceOf(k.Changes, r.stores.statements())
 	k.Changes = r.upkeep.work(k.Changes)
 	k.visited = visitedRows(k.Changes)
 	k.did = behaviourOf(k, c.asked.intent, r.stores.statements())

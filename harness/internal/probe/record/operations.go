@@ -91,8 +91,15 @@ func morePromising(first, next *Kept) *Kept {
 // sameAs returns the kept request of the same operation; nil for none. All pages may count a visit in one way, so a GET
 // without a new mark is compared with those of the other routes too.
 func (r *recorder) sameAs(of *route, k *Kept, isEarly bool) *Kept {
+	repeats := func(known *Kept) bool { return k.click == nil && (known.form == k.form || !isEarly) }
 	for _, known := range of.kept {
-		if known.did.isSame(k.did, k.click == nil && (known.form == k.form || !isEarly)) {
+		if known.did.isSame(k.did, repeats(known)) {
+			return known
+		}
+	}
+	for _, known := range of.kept {
+		if known.differsOnlyInUpkeep(k, repeats(known)) {
+			of.keepFormerName(known, k)
 			return known
 		}
 	}

@@ -70,6 +70,8 @@ type Kept struct {
 	data    []string // the words by which the service has asked for rows, such as a user's name; a set
 	literal string   // its route with those words, such as POST /profiles/soh/follow; "" if its path has none
 	did     behaviour
+	trace   trace
+	folded  bool        // it stands for a request that earlier releases have tested apart; see keepFormerName
 	visited [][2]string // the rows of which it has only moved a time to the present, each with its table
 	traits  traits
 	sparing *Kept // the same operation, which leaves enough for a retry; nil for none

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
@@ -19,6 +21,7 @@ type statements struct {
 	all     []string // a set, without the values
 	writes  []string // the same for the SQL statements that have changed a row
 	lookups []lookup
+	keys    map[string][]string // by the form of each Redis command, the patterns of its keys; see keyPattern
 }
 
 // statementLog is a step.Passive that collects them.
@@ -27,6 +30,7 @@ type statementLog struct {
 	wrote   map[string]bool         // by form; nil before the first request
 	values  map[*step.Step][]string // of the steps that have not ended
 	lookups []lookup
+	keys    map[string][]string
 }
 
 // follow leaves out the workers, whose steps belong to earlier requests.
@@ -41,6 +45,7 @@ func (l *statementLog) begin() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.wrote, l.values, l.lookups = map[string]bool{}, map[*step.Step][]string{}, nil
+	l.keys = map[string][]string{}
 }
 
 // read returns the statements since begin.
@@ -49,7 +54,7 @@ func (l *statementLog) read() (sent statements) {
 	defer l.mu.Unlock()
 	sent.all = slices.Sorted(maps.Keys(l.wrote))
 	sent.writes = slices.DeleteFunc(slices.Clone(sent.all), func(form string) bool { return !l.wrote[form] })
-	sent.lookups = slices.Clone(l.lookups)
+	sent.lookups, sent.keys = slices.Clone(l.lookups), maps.Clone(l.keys)
 	return sent
 }
 
@@ -79,11 +84,27 @@ func (l *statementLog) Ended(s *step.Step, o step.Outcome) {
 	if l.wrote != nil && len(l.wrote) < mostForms {
 		l.wrote[form] = l.wrote[form] || o.Wrote && s.SQL != ""
 	}
+	if l.keys != nil && s.Store == schedule.Redis && len(l.keys[form]) < mostForms {
+		l.keys[form] = setOf(slices.Concat(l.keys[form], keysIn(s.Brief)))
+	}
 	if values := l.values[s]; values != nil {
 		l.lookups = append(l.lookups, lookupOf(s, values, o))
 		delete(l.values, s)
 	}
 }
+
+// commandWithKey matches each command in the brief text of a Redis step, such as GET prices:7.
+var commandWithKey = regexp.MustCompile(`[A-Z]+ ([^\s;]*[^\s;A-Z][^\s;]*)`)
+
+func keysIn(brief string) (patterns []string) {
+	for _, m := range commandWithKey.FindAllStringSubmatch(brief, -1) {
+		patterns = append(patterns, keyPattern(m[1]))
+	}
+	return patterns
+}
+
+// keyPattern is equal for keys that differ only in their ids, such as prices:7 and prices:8.
+func keyPattern(key string) string { return effect.Change{Store: effect.Redis, Row: key}.TableName() }
 
 var letters = regexp.MustCompile(`[a-z_]+`)
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -21,7 +22,7 @@ const Variations = "variations"
 var variationsProbe = Probe{Kind: combined.Variations, Plan: planVariations, Judge: judgeVariations}
 
 func planVariations(t *Test) ([]Stage, error) {
-	if !t.Target.Running() && !variation.Applies(t.Target) {
+	if !t.Target.Running() && !variation.Applies(t.Target) && variation.NumberAsKey(t.Target) == "" {
 		return nil, nil
 	}
 	stage := Stage{Name: Variations, Demand: SendsFew, Run: t.tryVariations, LeftOut: t.whyNotStarted()}
@@ -53,9 +54,17 @@ func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
 func judgeVariations(s *combined.Stage, dir string, a Answers) error {
 	r, err := variation.Rejudge(dir, a.Declare)
 	if errors.Is(err, os.ErrNotExist) {
-		return a.keepVariations(s, dir)
+		err = a.keepVariations(s, dir)
 	} else if err == nil {
 		s.Varied, s.Reproduce = &r, TestCommand(a.File)+" --only "+s.Name
+	}
+	if err == nil {
+		isSettled := func(q verdict.Question) bool { return q.Kind == result.NarrowKey && a.answered(q) }
+		d := verdict.Doubts{Open: s.Varied.Open, Questions: s.Varied.Questions}
+		if slices.ContainsFunc(d.Questions, isSettled) {
+			d = d.Without(isSettled)
+			s.Varied.Open, s.Varied.Questions = d.Open, d.Questions
+		}
 	}
 	return err
 }

@@ -121,6 +121,16 @@ endpoints:
 	got.wantsText(t, "may_repeat")
 }
 
+func TestANumberThatDropsTheRequestOfAnotherSenderIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	const body = `'{"number": {{number:100000000-999999999}}, "reader": "ann"}'`
+	file := strings.Replace(libraryFile("notes"), "{reader: ann}", body, 1) + "key: {in: none}\n"
+	got := test(t, load(t, file, "MISTAKE: forgets-reader"), "variations")
+	got.wants(t, verdict.ExitInconclusive)
+	got.wantsText(t, "although it differed in the member reader")
+	test(t, load(t, file, noMistake), "variations").wants(t, verdict.ExitHeld)
+}
+
 func TestACountThatInvalidRequestsRaiseTooIsNoWork(t *testing.T) {
 	t.Parallel()
 	testLibrary(t, "uses", "", noMistake, "explore").wants(t, verdict.ExitHeld)

@@ -30,7 +30,10 @@ type library struct {
 // libraryRoute returns a status. An error makes it 503.
 type libraryRoute func(l *library, key string, body libraryRequest) (int, error)
 
-type libraryRequest struct{ Reader string }
+type libraryRequest struct {
+	Reader string
+	Number int `json:",omitempty"`
+}
 
 func init() {
 	l := &library{rows: memory.NewClient(os.Getenv("ROWS")), mistake: os.Getenv("MISTAKE")}
@@ -41,6 +44,7 @@ func init() {
 		"fees":     (*library).chargeFee,
 		"fines":    (*library).payFine,
 		"loans":    (*library).lend,
+		"notes":    (*library).takeNote,
 		"renewals": (*library).renew,
 		"returns":  (*library).takeBack,
 		"threads":  (*library).openThread,
@@ -253,6 +257,16 @@ func (l *library) countUse(key string, body libraryRequest) (int, error) {
 func (l *library) openThread(_ string, body libraryRequest) (int, error) {
 	_, err := l.rows.Do(command(memory.Insert, "threads", rand.Text(), body))
 	return http.StatusCreated, err
+}
+
+// takeNote saves each note once. Each reader numbers her own notes, which its mistake forgets.
+func (l *library) takeNote(_ string, body libraryRequest) (int, error) {
+	id := fmt.Sprint(body.Reader, ":", body.Number)
+	if l.mistake == "forgets-reader" {
+		id = fmt.Sprint(body.Number)
+	}
+	_, err := l.rows.Do(command(memory.Insert, "notes", id, body))
+	return http.StatusOK, err
 }
 
 // payFine drafts a payment at Stripe, saves its id, and confirms it. A failure before the id is saved leaves a spare draft.

@@ -30,6 +30,7 @@ const (
 	UntestedRoute     QuestionKind = "untested-route"     // routes have no request that works
 	OpenDuty          QuestionKind = "open-duty"          // no stage has done something that the route needs
 	InFlow            QuestionKind = "in-flow"            // two recorded steps do the same work, or their order matters
+	NarrowKey         QuestionKind = "narrow-key"         // a number acts as the key, and may be unique only for one sender
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 

@@ -21,13 +21,19 @@ type Facts struct {
 	Tried    []tried           `json:"tried"`
 	Left     int               `json:"left,omitempty"`    // values that were not varied
 	NoWork   bool              `json:"no_work,omitempty"` // the controls showed no work, so nothing was tried
+
+	Number      string `json:"number,omitempty"`       // see NumberAsKey
+	OnlySenders bool   `json:"only_senders,omitempty"` // the request has no other key, so no contract says how it is compared
 }
 
 // Judge gives the result of the facts.
 func Judge(f Facts) verdict.Variations {
 	controls := effect.Classify(f.Effects)
-	j := judge{work: learnWork(controls), contract: f.Contract, oneUser: f.OneUser, tried: f.Tried}
+	j := judge{work: learnWork(controls), contract: f.Contract, oneUser: f.OneUser, tried: f.Tried, onlySenders: f.OnlySenders}
 	result := j.result()
+	if f.Number != "" {
+		j.askAboutSenders(&result, f.Number)
+	}
 	result.Open = append(result.Open, f.Effects.Missing...)
 	result.Ledger = invariant.JudgeEffects(controls.Controls()).Ledger
 	if len(j.work.usual) == 0 {

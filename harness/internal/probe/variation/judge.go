@@ -61,6 +61,8 @@ type judge struct {
 	contract contract.Contract
 	oneUser  bool // the target file gives no other stage a second one
 	tried    []tried
+
+	onlySenders bool // see Facts
 }
 
 func (j judge) ran(a attempt) bool { return a.Success && j.some(a.Changes) }
@@ -134,7 +136,7 @@ func (j judge) promise(s contract.Situation) string {
 	hasProfile := slices.ContainsFunc(j.contract.Promises, func(p contract.Promise) bool { return p.Situation == contract.FirstUse })
 	_, unstated := j.contract.Unstated["mismatch-rejected"]
 	switch {
-	case does == contract.Replays, hasProfile && does == contract.Unstated:
+	case j.onlySenders, does == contract.Replays, hasProfile && does == contract.Unstated:
 		return ""
 	case s == contract.SimilarKey, s == contract.OtherUser:
 		return "It is a request of its own."
@@ -181,7 +183,7 @@ func (j judge) result() (r verdict.Variations) {
 			row.Result = "not counted: the service does not need this header"
 		case slices.ContainsFunc(v.Experiments, func(t experiment) bool { return t.Uncontrolled && !j.ran(t.Second) }):
 			r.Open = append(r.Open, fmt.Sprintf("with the new answers, a request that differs in %s needs a control; test again", v.differs()))
-		case t == notAccepted && j.oneUser && v.situation() == contract.OtherUser:
+		case t == notAccepted && j.oneUser && !j.onlySenders && v.situation() == contract.OtherUser:
 			r.NotChecked = schedule.AddNew(r.NotChecked, "whether a second user gets the answer of the first under the same key. "+
 				"The service refuses invented credentials, so add two real ones to the target file, as users")
 		case t == notAccepted, t == unclear:
@@ -202,7 +204,7 @@ func (j judge) result() (r verdict.Variations) {
 		}
 		r.Tried = append(r.Tried, row)
 	}
-	if len(unpromised) > 0 && j.contract.Promise(contract.OtherRequest).Does == contract.Unstated {
+	if len(unpromised) > 0 && !j.onlySenders && j.contract.Promise(contract.OtherRequest).Does == contract.Unstated {
 		v := unpromised[0]
 		r.NotChecked = append(r.NotChecked, fmt.Sprintf("whether a reused key may lose a request. One that differed in %s got %d, "+
 			"and was not executed. If it must be refused, write answers: {mismatch: [422]}", v.differs(), v.Experiments[0].Second.Status))

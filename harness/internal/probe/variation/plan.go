@@ -64,9 +64,7 @@ func plan(usual request, key string) (list []variation, left int) {
 	var long []variation
 	values := 0
 	for i, p := range usual.parts() {
-		isID := p.in != inPath || strings.ContainsAny(p.value, "0123456789")
-		describesBody := p.in == inHeader && strings.HasPrefix(p.name, "Content-")
-		if !isID || describesBody || strings.Contains(p.value, key) || nearest(p.value) == p.value {
+		if !p.mayVary() || strings.Contains(p.value, key) {
 			continue
 		}
 		if p.in != inHeader {
@@ -75,9 +73,7 @@ func plan(usual request, key string) (list []variation, left int) {
 				continue
 			}
 		}
-		list = append(list, variation{In: p.in, Name: p.name, pair: varyPart(i, func(value string) (string, string) {
-			return value, nearest(value)
-		})})
+		list = append(list, variation{In: p.in, Name: p.name, pair: varyPart(i, withNearest)})
 		if p.text && len(long) < mostLong {
 			long = append(long, variation{In: p.in, Name: "the end of a long value of " + p.name, pair: varyPart(i, func(value string) (string, string) {
 				value = padded(value)
@@ -97,6 +93,15 @@ func plan(usual request, key string) (list []variation, left int) {
 	}
 	return slices.Concat(list, long), left
 }
+
+// mayVary is false for a word of the path, for a header that describes the body, and for a value without a neighbour.
+func (p part) mayVary() bool {
+	isID := p.in != inPath || strings.ContainsAny(p.value, "0123456789")
+	describesBody := p.in == inHeader && strings.HasPrefix(p.name, "Content-")
+	return isID && !describesBody && nearest(p.value) != p.value
+}
+
+func withNearest(value string) (first, second string) { return value, nearest(value) }
 
 // varyPart changes the i-th part. If a generated value has given the request another form, it changes nothing.
 func varyPart(i int, values func(string) (first, second string)) func(request) (first, second sample) {

@@ -47,9 +47,15 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
 	r.judge = judge{work: learnWork(s.Observer.Model()), contract: r.Contract}
 	f = &Facts{Contract: r.Contract, OneUser: len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0, NoWork: len(r.judge.work.usual) == 0}
+	f.Number = NumberAsKey(r.Target)
 	if !f.NoWork && len(s.Observer.Facts().Missing) == 0 {
 		r.Patience = patience
-		f.Left, err = r.tryAll(ctx)
+		if Applies(r.Target) {
+			f.Left, err = r.tryAll(ctx)
+		} else {
+			f.OnlySenders = true
+			f.Left, err = r.trySenders(ctx, s.Accounts.Users)
+		}
 		if !target.UsesChoices(r.Target) {
 			measure.CheckQuota(ctx, r.ops, r.plain(), r.plain())
 		}
@@ -85,18 +91,9 @@ func (r *runner) tryAll(ctx context.Context) (left int, err error) {
 	key := r.Target.Key.NewKey()
 	list, left := plan(r.render(key, key), key)
 	for _, v := range list {
-		next := tried{variation: v}
-		if v.In == inHeader {
-			if next.Without, err = r.sendWithout(ctx, v.Name); err != nil {
-				return left, err
-			}
+		if _, err := r.try(ctx, v); err != nil {
+			return left, err
 		}
-		if !next.Without.Success {
-			if err := r.addExperiment(ctx, &next); err != nil {
-				return left, err
-			}
-		}
-		r.judge.tried = append(r.judge.tried, next)
 	}
 	for i := range r.judge.tried {
 		if err := r.confirm(ctx, &r.judge.tried[i]); err != nil {
@@ -104,6 +101,23 @@ func (r *runner) tryAll(ctx context.Context) (left int, err error) {
 		}
 	}
 	return left, repeatLater()
+}
+
+// try gives a variation its first experiment, unless it changes a header that the service does not need.
+func (r *runner) try(ctx context.Context, v variation) (next tried, err error) {
+	next.variation = v
+	if v.In == inHeader {
+		if next.Without, err = r.sendWithout(ctx, v.Name); err != nil {
+			return next, err
+		}
+	}
+	if !next.Without.Success {
+		if err := r.addExperiment(ctx, &next); err != nil {
+			return next, err
+		}
+	}
+	r.judge.tried = append(r.judge.tried, next)
+	return next, nil
 }
 
 // finding is what the experiments with a variation show.
@@ -253,9 +267,11 @@ func (r *runner) addExperiment(ctx context.Context, v *tried) error {
 	if t.Uncontrolled = r.judge.ran(t.Second); t.Uncontrolled {
 		return nil
 	}
-	_, apart := pair(r.Target.Key.NewKey(), key, "b")
-	if t.Apart, err = r.send(ctx, apart); err != nil || t.Apart.Success {
-		return err
+	if r.Target.ClientsChooseKeys() { // otherwise the generated values are the key
+		_, apart := pair(r.Target.Key.NewKey(), key, "b")
+		if t.Apart, err = r.send(ctx, apart); err != nil || t.Apart.Success {
+			return err
+		}
 	}
 	if key, err = r.newKey(ctx); err != nil {
 		return err

@@ -8,11 +8,18 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// RouteSoFar is the route of the newest stage, while the test of several routes runs. It judges no other route.
+// RouteSoFar is the route of the newest stage, while the test of several routes runs. The stages of other
+// routes are those that may still race it, or whose race has failed. It judges only the latter.
 func RouteSoFar(r combined.Result) Route {
 	name := r.Stages[len(r.Stages)-1].Route
-	r.Routes = slices.DeleteFunc(slices.Clone(r.Routes), func(route combined.Route) bool { return route.Name != name })
-	l := NewRoutes(r, UnknownDir).Lines[0]
+	isAwaited := func(s combined.Stage) bool { return s.Route != name && s.NotRun != "" }
+	awaitsPairs := slices.ContainsFunc(r.Stages, isAwaited)
+	r.Stages = slices.DeleteFunc(slices.Clone(r.Stages), isAwaited)
+	r.Routes = slices.DeleteFunc(slices.Clone(r.Routes), func(route combined.Route) bool {
+		return !slices.ContainsFunc(r.Stages, func(s combined.Stage) bool { return s.Route == route.Name })
+	})
+	lines := NewRoutes(r, UnknownDir).Lines
+	l := lines[slices.IndexFunc(lines, func(l Route) bool { return l.Name == name })]
 	if l.Own == nil {
 		l.Status = verdict.NotJudged
 		return l
@@ -36,7 +43,9 @@ func RouteSoFar(r combined.Result) Route {
 		l.Status, l.Says = verdict.NotJudged, "waiting"
 	case open > 0:
 		l.Status, l.Says = verdict.NotJudged, fmt.Sprintf("running, %d of %d stages done", done, done+open)
-	case l.JustPassed(): // a race with a later route may still fail it
+	case l.Status == verdict.Held && awaitsPairs:
+		l.Status, l.Says = verdict.NotJudged, "waiting for its pairs with other routes"
+	case l.JustPassed():
 		l.Says = "no violation found"
 	}
 	return l

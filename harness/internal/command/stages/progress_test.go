@@ -2,11 +2,15 @@ package stages
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 )
 
 // boardOf has a route for each name, and collects what its test tells.
@@ -55,6 +59,30 @@ func TestTheTableOfRoutesFillsAsStagesEnd(t *testing.T) {
 	want := [2]string{"– POST /a      running, 1 of 2 stages done", "– POST /other  waiting"}
 	if table.rows != want || len(told) > 0 {
 		t.Errorf("%q, want %q; the log has %q", table.rows, want, told)
+	}
+}
+
+func TestARouteGetsNoTickWhileAnotherMayStillRaceIt(t *testing.T) {
+	var told []string
+	b, table := boardOf(&told, "POST /a", "POST /b"), new(drawnTable)
+	b.notePairs(&routeTurn{of: &route{Route: b.routes[1]}, Route: probe.Route{Rivals: []compete.Rival{{Name: "POST /a"}}}})
+	b.showOn(table)
+	check := combined.Stage{Name: "check", Fits: true}
+	b.set(b.routes[0], combined.Result{Stages: []combined.Stage{check, {Name: "explore", Outcome: &result.Outcome{Coverage: result.Coverage{Tested: true}}}}})
+	broken := schedule.Outcome{Violated: []schedule.Violation{{Invariant: "serializable", Pair: result.JoinNames("POST /b", "POST /a")}}}
+	for _, c := range []struct {
+		pairs combined.Stage
+		want  string
+	}{
+		{combined.Stage{NotRun: interrupted}, "– POST /a  waiting for its pairs"},
+		{combined.Stage{NotRun: "no other request succeeds on the same rows", LeftOut: true}, "✓ POST /a  no violation found"},
+		{combined.Stage{Orders: &schedule.Result{Violating: 1, Schedule: &schedule.Schedule{Outcome: broken}}}, "✗ POST /a"},
+	} {
+		c.pairs.Name = combined.AllPairs
+		b.set(b.routes[1], combined.Result{Stages: []combined.Stage{check, c.pairs}})
+		if !strings.HasPrefix(table.rows[0], c.want) {
+			t.Errorf("%q, want %q", table.rows[0], c.want)
+		}
 	}
 }
 

@@ -27,6 +27,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	defer stop()
 	for i, turn := range turns {
 		turn.board, turn.Timers = b, places[i]
+		b.notePairs(turn)
 	}
 	t.pace.noteResult(b.whole())
 	t.inTiers(ctx, func(tier combined.Tier) combined.Result {
@@ -92,10 +93,11 @@ type board struct {
 	routes  []combined.Route
 	results []combined.Result // of each of them
 	table   routeTable        // nil without a terminal
+	rivals  map[int][]int     // the routes that the test of each one may race
 }
 
 func (t *Test) newBoard(routes []*route) *board {
-	b := &board{test: t, results: make([]combined.Result, len(routes))}
+	b := &board{test: t, results: make([]combined.Result, len(routes)), rivals: map[int][]int{}}
 	for i, r := range routes {
 		b.routes = append(b.routes, r.Route)
 		if r.NotTested == "" {
@@ -116,9 +118,15 @@ func (b *board) set(route combined.Route, result combined.Result) {
 	i := b.indexOf(route)
 	b.routes[i], b.results[i] = route, result
 	b.test.publish(b.join())
-	if b.table != nil {
-		b.table.SetRow(i, b.row(i))
+	if b.table == nil {
+		return
 	}
+	if !slices.ContainsFunc(result.Stages, mayStillRace) {
+		for _, rival := range b.rivals[i] {
+			b.table.SetRow(rival, b.row(rival))
+		}
+	}
+	b.table.SetRow(i, b.row(i))
 }
 
 func (b *board) indexOf(route combined.Route) int {

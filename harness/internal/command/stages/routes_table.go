@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -39,6 +41,39 @@ func (b *board) tellEndOf(route combined.Route, ended, all int) {
 	}
 }
 
+// notePairs keeps the routes that the test of a route may race.
+func (b *board) notePairs(turn *routeTurn) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	own := b.indexOf(turn.of.Route)
+	for i, other := range b.routes {
+		if slices.ContainsFunc(turn.Rivals, func(r compete.Rival) bool { return r.Name == other.Title }) {
+			b.rivals[own] = append(b.rivals[own], i)
+		}
+	}
+}
+
+// mayStillRace is true for an open stage of pairs, and for the check that comes before those are planned.
+func mayStillRace(s combined.Stage) bool {
+	return s.NotRun == interrupted && !s.LeftOut && (s.Name == "check" || combined.Whole(s.Name) == probe.Compete)
+}
+
+// pairsWith lists the stages of other routes that may still race the i-th route, or whose race has shown a violation.
+func (b *board) pairsWith(i int) (stages []combined.Stage) {
+	for other, result := range b.results {
+		if !slices.Contains(b.rivals[other], i) {
+			continue
+		}
+		for _, s := range result.Stages {
+			hasFailed := combined.Whole(s.Name) == probe.Compete && s.Orders != nil && s.Orders.Violating > 0
+			if s.Route = b.routes[other].Name; hasFailed || mayStillRace(s) {
+				stages = append(stages, s)
+			}
+		}
+	}
+	return stages
+}
+
 // row is the line of the i-th route. The caller holds the lock.
 func (b *board) row(i int) string {
 	of := b.test.o.Target
@@ -52,6 +87,7 @@ func (b *board) row(i int) string {
 	for n := range own.Stages {
 		own.Stages[n].Route = b.routes[i].Name
 	}
+	own.Stages = append(b.pairsWith(i), own.Stages...)
 	var row strings.Builder
 	_ = reports.NewCombined(own).WriteLastStage(&row, reports.Terminal{Width: 80}) // a builder takes all
 	return of.Redactor().Text(strings.TrimSpace(row.String()))

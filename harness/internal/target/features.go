@@ -18,6 +18,7 @@ const (
 	AsksAboutRepeats
 	AllDuties
 	Warnings
+	OtherSenders
 )
 
 // firstVersion is the only place that says what a version turns on.
@@ -38,7 +39,8 @@ var firstVersion = map[Feature]int{
 
 	AllDuties: 5, // no obstacle excuses a duty
 
-	Warnings: 6, // a wrong answer beside right data does not fail a test
+	Warnings:     6, // a wrong answer beside right data does not fail a test
+	OtherSenders: 6, // a number that acts as the key is sent with another sender
 }
 
 // IsIn reports whether files of a version have the feature.

@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"context"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
@@ -48,4 +49,15 @@ func (b *Testbed) shareCompiled(ctx context.Context) {
 		b.view.LetPreloadThrough(cache.Dir())
 		b.addresses = target.CompilingOnce(b.addresses, cache)
 	}
+}
+
+// LackingPreloads names the runtimes of the servers and the workers whose processes have not loaded the preloads.
+func LackingPreloads(b *Testbed) []string {
+	var groups []int
+	for _, r := range slices.Concat(b.Replicas, b.Companions) {
+		if r.IsChild() && r.Running() {
+			groups = append(groups, r.Process().PID())
+		}
+	}
+	return b.preloads.Lacking(groups)
 }

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"os"
 	"slices"
 	"strings"
 
@@ -90,6 +91,26 @@ func HasConnection(group int) bool {
 		if s.St == TCPEstablished && own(s.Inode) {
 			return true
 		}
+	}
+	return false
+}
+
+// IsBelow reports whether a process is in a process group, or descends from a member. A watcher or a terminal gives its
+// child a group of its own.
+func IsBelow(group, pid int) bool {
+	for pid > 1 && pid != os.Getpid() {
+		p, err := procfs.NewProc(pid)
+		if err != nil {
+			return false
+		}
+		stat, err := p.Stat()
+		if err != nil {
+			return false
+		}
+		if stat.PGRP == group {
+			return true
+		}
+		pid = stat.PPID
 	}
 	return false
 }

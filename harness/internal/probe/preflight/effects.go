@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/decide"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Proposal is a declaration for a place whose behaviour does not tell whether it is an effect.
@@ -79,6 +80,9 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	judged.Decisive, judged.Gaps = learner.Decides(), learner.Gaps()
 	judged.Timers = timers
 	judged.NotChecked = append(judged.NotChecked, judged.Timers.TooLong()...)
+	for _, runtime := range testbed.LackingPreloads(c.Bed) {
+		judged.NotChecked = append(judged.NotChecked, "timers and lines of code under "+runtime+", since it did not load the test's preload")
+	}
 	judged.Delays = slices.Sorted(maps.Keys(o.DelayedJobs()))
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judged) || c.failed {
 		c.hasEnough, c.decided = !c.failed, judged.Decisive

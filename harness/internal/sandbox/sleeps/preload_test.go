@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -124,6 +125,34 @@ task = loop.create_task(nap()); loop.call_later(0.5, end); loop.run_forever()`,
 		others := slices.DeleteFunc(slices.Clone(got), func(timer Timer) bool { return timer.Lasts == 30*time.Second })
 		if err != nil || len(got) != 5 || !slices.Equal(others, []Timer{{file + ":6", time.Hour}}) {
 			t.Errorf("%s: got %v, %v: %s", runtime, got, err, out)
+		}
+	}
+}
+
+func TestAProcessThatServesWithoutThePreloadIsNamed(t *testing.T) {
+	dir := projectWith(t, map[string]string{
+		"server.js": "require('net').createServer().listen(0, '127.0.0.1', () => console.log(process.title))",
+		"launch.js": "require('child_process').spawn('sh', ['-c', '--', process.argv[2]], { stdio: 'inherit' })",
+	})
+	for command, want := range map[string][]string{
+		"NODE_OPTIONS=--title=own node server.js":                              {"node"},
+		"node launch.js 'NODE_OPTIONS=--title=own node server.js'":             nil,
+		`node launch.js 'A=1 NODE_OPTIONS="--title=own -r fs" node server.js'`: nil,
+	} {
+		p := written(t)
+		cmd := exec.Command("sh", "-c", command)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), p.Variables(process.Spec{Dir: dir})...)
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		out, _ := cmd.StdoutPipe()
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		title, _ := bufio.NewReader(out).ReadString('\n')
+		got := p.Lacking([]int{cmd.Process.Pid})
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		_ = cmd.Wait()
+		if title != "own\n" || !slices.Equal(got, want) {
+			t.Errorf("%s: the title is %q, and %q lack the preload", command, title, got)
 		}
 	}
 }

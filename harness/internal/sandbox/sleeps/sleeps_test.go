@@ -66,10 +66,15 @@ func TestAPreloadDisplacesNoOptionOfTheUser(t *testing.T) {
 		"none":           {want: ours},
 		"a variable":     {env: "NODE_OPTIONS=-r ./trace.js", want: ours + " -r ./trace.js"},
 		"an env file":    {files: map[string]string{".env": "NODE_OPTIONS=--import=tsx"}},
-		"a named file":   {files: map[string]string{"package.json": `"node --env-file=conf/dev a.js"`, "conf/dev": "NODE_OPTIONS=-r x"}},
-		"no permissions": {files: map[string]string{"package.json": `"node --permission a.js"`}},
+		"a named file":   {files: map[string]string{"package.json": `{"scripts": {"start": "node --env-file=conf/dev a.js"}}`, "conf/dev": "NODE_OPTIONS=-r x"}},
+		"no permissions": {files: map[string]string{"package.json": `{"scripts": {"start": "npm run a", "a": "node --permission a.js"}}`}},
+		"an assignment":  {want: ours, files: map[string]string{"package.json": `{"scripts": {"start": "NODE_OPTIONS=-r=x node a.js"}}`}},
+		"another script": {want: ours, files: map[string]string{
+			"package.json": `{"scripts": {"start": "node a.js", "test": "NODE_OPTIONS=-r=x node --env-file=.env.test --permission t.js"}}`,
+			".env.test":    "NODE_OPTIONS=--import=tsx",
+		}},
 	} {
-		added := p.Variables(process.Spec{Path: "npm", Dir: projectWith(t, c.files), Env: []string{c.env}})
+		added := p.Variables(process.Spec{Path: "npm", Args: []string{"start"}, Dir: projectWith(t, c.files), Env: []string{c.env}})
 		if got := lastValue(added, "NODE_OPTIONS"); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

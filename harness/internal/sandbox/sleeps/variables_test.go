@@ -2,16 +2,19 @@ package sleeps
 
 import "testing"
 
-func TestOnlyATextThatSetsOrReadsAVariableUsesIt(t *testing.T) {
+func TestOnlyADefaultYieldsToOurValue(t *testing.T) {
 	for text, want := range map[string]bool{
-		"PYTHONPATH=src":                                     true,
+		"# paths\nPYTHONPATH=src\nPORT=1":                    true,
 		"PYTHONPATH ?= src":                                  true,
-		"export PYTHONPATH\nserve":                           true,
+		`PYTHONPATH="${PYTHONPATH:-src}" serve`:              true,
 		`os.environ.setdefault("PYTHONPATH", "")`:            true,
-		"test -z $PYTHONPATH && set_path":                    true,
+		`test -z "$PYTHONPATH" && set_path`:                  true,
+		"#!/bin/sh\nexport PYTHONPATH=src:$PYTHONPATH\nrun":  false,
+		"serve:\n\trun\ntest:\n\tPYTHONPATH=. pytest":        false,
+		`path="src:${PYTHONPATH:-}" serve`:                   false,
 		"available on your PYTHONPATH environment variable?": false,
 	} {
-		if usesVariable(text, "PYTHONPATH") != want {
+		if (texts{text}).yieldsTo("PYTHONPATH") != want {
 			t.Errorf("%q: want %v", text, want)
 		}
 	}

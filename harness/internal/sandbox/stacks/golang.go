@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
 
 // A Go program takes no preload, and SIGQUIT would end it. So this file reads its goroutines from /proc/PID/mem, with
@@ -67,7 +69,7 @@ type callSite struct {
 func goProgramsIn(group int, project *Project) (found []runtime) {
 	all, _ := procfs.AllProcs() // none without /proc
 	for _, proc := range all {
-		if !isIn(group, proc.PID) {
+		if !process.IsBelow(group, proc.PID) {
 			continue
 		}
 		g := &goProgram{pid: proc.PID, root: project.root, trimmed: importPath(project.root), sites: map[uint64]callSite{}}

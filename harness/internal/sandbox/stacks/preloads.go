@@ -89,16 +89,11 @@ func (p *Preloads) preloadedIn(group int) (found []runtime) {
 	for _, e := range entries {
 		pid, err := strconv.Atoi(e.Name())
 		_, isSilent := p.silent.Load(pid)
-		if err == nil && !isSilent && isIn(group, pid) {
+		if err == nil && !isSilent && process.IsBelow(group, pid) {
 			found = append(found, &preloaded{of: p, pid: pid, path: filepath.Join(folder, e.Name())})
 		}
 	}
 	return found
-}
-
-func isIn(group, pid int) bool {
-	its, err := syscall.Getpgid(pid)
-	return pid > 0 && err == nil && its == group
 }
 
 // preloaded is a process of Node, Python or Ruby.

@@ -127,15 +127,25 @@ try {
   timers.scheduler.wait = loggingWait(timers.scheduler.wait)
 } catch (_) {} // Node 14 lacks that module, and other runtimes may freeze it
 
-// A program may write NODE_OPTIONS anew for its children. Next.js keeps only the last --require.
+// A program may write NODE_OPTIONS anew for its children. Next.js keeps only the last --require, and a script of npm
+// may begin with an assignment.
+const ours = (process.env.NODE_OPTIONS || '').match(/--require=\S+\/idemstorm-[^/\s]+\/node\.cjs/g) || []
+const forbidsPreload = /--(experimental-)?(permission|policy)\b|\bdeno\b/
+const assignment = /((?:^|&&|;)\s*(?:export\s+|env\s+)?(?:\w+=\S*\s+)*?NODE_OPTIONS=)(?!\S*\$\{?NODE_OPTIONS)/g
 const children = require('child_process').ChildProcess.prototype
 const spawn = children.spawn
 children.spawn = function (options) {
   const pairs = (options && options.envPairs) || []
   const at = pairs.findIndex((pair) => pair.startsWith('NODE_OPTIONS='))
-  const forbidsPreload = /--(experimental-)?(permission|policy)\b|\bdeno\b/
-  if (at >= 0 && !pairs[at].includes(path.basename(__dirname)) && !forbidsPreload.test(`${pairs[at]} ${options.args}`)) {
-    pairs[at] = pairs[at].replace('=', () => `=--require=${__filename} `)
+  if (at >= 0 && !forbidsPreload.test(`${pairs[at]} ${options.args}`)) {
+    const lost = ours.filter((option) => !pairs[at].includes(option.slice('--require='.length)))
+    pairs[at] = pairs[at].replace('=', () => `=${lost.map((option) => `${option} `).join('')}`)
+    if (/(^|\/)(ba|da|z)?sh$/.test(options.file) && options.args[1] === '-c') {
+      const script = options.args[2] === '--' ? 3 : 2
+      options.args[script] = String(options.args[script]).replace(assignment, (start) => start + ours.map((option) => `${option}\\ `).join(''))
+    }
   }
   return spawn.apply(this, arguments)
 }
+
+log('loaded', 0, process.pid)

@@ -38,6 +38,11 @@ def log(event, seconds, site):
         pass
 
 
+def report():
+    """Tells the test that this process has the preload."""
+    log("loaded", 0, str(os.getpid()))
+
+
 def begin(seconds, event="begin"):
     """Returns how long to sleep, and the site. That is empty for a sleep that is to be left alone."""
     try:
@@ -172,6 +177,9 @@ time.sleep = Sleep(time.sleep)
 for loaded in set(WRAPPERS) & set(sys.modules):
     WRAPPERS[loaded](sys.modules[loaded])
 sys.meta_path.insert(0, Finder())
+report()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=report)
 
 # The service may have a sitecustomize of its own.
 me = sys.modules.pop(__name__)

@@ -115,6 +115,10 @@ func TestEachReportShowsASourceLineAsText(t *testing.T) {
 	if err := json.Unmarshal([]byte(source), &s.Orders.Schedule.Steps[0].Step); err != nil {
 		t.Fatal(err)
 	}
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("sarif.go", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	c := Combined{Target: "idemstorm.yaml", Stages: []Stage{s}}
 	wantParts(t, verdictOf(t, c), "Code", "sarif.go:12 (step 1)", `find(<script>\x1b)`)
 	var annotations strings.Builder

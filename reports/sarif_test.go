@@ -2,10 +2,12 @@ package reports
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
@@ -69,13 +71,15 @@ func TestOnlyAFinishedTestIsASuccessfulAnalysis(t *testing.T) {
 		routes   []combined.Route
 		finished bool
 	}{
-		"passed":                    {[]Stage{passed}, nil, true},
-		"stopped at a finding":      {[]Stage{failed, {Name: "race", NotRun: "the test has failed"}}, nil, true},
-		"a failed route":            {[]Stage{failed}, routes[:1], true},
-		"interrupted":               {[]Stage{passed, interrupted}, nil, false},
-		"failed, and interrupted":   {[]Stage{failed, interrupted}, nil, false},
-		"an interrupted route":      {[]Stage{passed, interrupted}, routes, false},
-		"a failed and a late route": {[]Stage{failed, late}, routes, false},
+		"passed":                        {[]Stage{passed}, nil, true},
+		"stopped at a finding":          {[]Stage{failed, {Name: "race", NotRun: "the test has failed"}}, nil, true},
+		"a failed route":                {[]Stage{failed}, routes[:1], true},
+		"interrupted":                   {[]Stage{passed, interrupted}, nil, false},
+		"failed, and interrupted":       {[]Stage{failed, interrupted}, nil, false},
+		"an interrupted route":          {[]Stage{passed, interrupted}, routes, false},
+		"a failed and a late route":     {[]Stage{failed, late}, routes, false},
+		"a failed and a stale route":    {[]Stage{failed}, []combined.Route{routes[0], {Name: "b", NotTested: "stale"}}, false},
+		"a failed and a needless route": {[]Stage{failed}, []combined.Route{routes[0], {Name: "b", NotTested: "404", Needless: true}}, true},
 	} {
 		dir := t.TempDir()
 		if err := (Combined{Stages: c.stages, Routes: c.routes}).Save(dir); err != nil {
@@ -85,5 +89,33 @@ func TestOnlyAFinishedTestIsASuccessfulAnalysis(t *testing.T) {
 		if err != nil || strings.Contains(string(text), `"executionSuccessful": false`) == c.finished {
 			t.Errorf("%s: %v\n%s", name, err, text)
 		}
+	}
+}
+
+func TestThePathOfAnAlertStartsAtTheRepository(t *testing.T) {
+	const route = "backend/orders/[id]/a b.js"
+	for name, c := range map[string]struct{ git, workspace, dir, file string }{
+		"from a folder":         {".git", "", "backend", "orders/[id]/a b.js"},
+		"from a sibling":        {".git", "", "web", "../" + route},
+		"from above a checkout": {".git", "..", "..", "shop/" + route},
+		"without git":           {"none", ".", "backend", "orders/[id]/a b.js"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			top := filepath.Join(t.TempDir(), "shop")
+			if err := os.CopyFS(top, fstest.MapFS{c.git: {}, route: {}, "web/index.js": {}}); err != nil {
+				t.Fatal(err)
+			}
+			t.Setenv("GITHUB_WORKSPACE", "")
+			if c.workspace != "" {
+				t.Setenv("GITHUB_WORKSPACE", filepath.Join(top, c.workspace))
+			}
+			t.Chdir(filepath.Join(top, c.dir))
+			var text strings.Builder
+			alerts := []model.Alert{{Invariant: "at-most-once", File: c.file}}
+			if err := errors.Join(sarif.WriteSARIF(&text, "test", alerts), annotations.WriteAnnotations(&text, alerts)); err != nil {
+				t.Fatal(err)
+			}
+			wantParts(t, text.String(), `"uri": "backend/orders/%5Bid%5D/a%20b.js"`, "file="+route+",")
+		})
 	}
 }

@@ -19,7 +19,7 @@ func WriteAnnotations(w io.Writer, alerts []model.Alert) error {
 	for _, a := range alerts {
 		at := ""
 		if a.File != "" {
-			at = fmt.Sprintf("file=%s,line=%d,", annotationValue.Replace(a.File), max(a.Line, 1))
+			at = fmt.Sprintf("file=%s,line=%d,", annotationValue.Replace(a.Path()), max(a.Line, 1))
 		}
 		if _, err := fmt.Fprintf(w, "::%s %stitle=Idemstorm%%3A %s::%s\n", model.LevelOf(a), at, annotationValue.Replace(a.Invariant), annotationText.Replace(a.Text)); err != nil {
 			return fmt.Errorf("write annotations: %w", err)

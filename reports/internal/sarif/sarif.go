@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -87,6 +88,11 @@ func SarifMessage(text string) sarifText {
 	return sarifText{text}
 }
 
+// uriOf also escapes a colon, which would end a scheme.
+func uriOf(path string) string {
+	return strings.ReplaceAll((&url.URL{Path: path}).EscapedPath(), ":", "%3A")
+}
+
 func asWarnings(texts []string) (notes []sarifNotification) {
 	for _, text := range texts {
 		notes = append(notes, sarifNotification{"warning", SarifMessage(text)})
@@ -117,7 +123,7 @@ func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sari
 		result := sarifResult{Rule: a.Invariant, Level: model.LevelOf(a), Message: SarifMessage(a.Text), Fingerprints: seen.next(a)}
 		if a.File != "" {
 			var at sarifLocation
-			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, max(a.Line, 1)
+			at.Physical.Artifact.URI, at.Physical.Region.Line = uriOf(a.Path()), max(a.Line, 1)
 			if a.Route != "" {
 				at.Logical = []sarifName{{a.Route}}
 			}

@@ -18,12 +18,14 @@ func WriteTest(w io.Writer, v model.Test) error {
 	return writeReport(w, "test", v.Alerts(), asWarnings(append(warnings, v.Unnamed...)), isFinished(v))
 }
 
-// WriteRoutes has a result for each finding, and a notification for each route without one.
+// WriteRoutes has a result for each finding, and a notification for each route without one. A route that lacks its
+// verdict keeps the analysis from being successful, also beside a finding, since its alerts would close.
 func WriteRoutes(w io.Writer, v model.Routes) error {
 	notes := asWarnings(append(terminal.ReviewLines(v.Test), v.Unnamed...))
 	finished := v.Exit != verdict.ExitInconclusive
 	for _, l := range v.Lines {
-		if v.Exit == verdict.ExitViolated && l.Own != nil && l.Status != verdict.NotJudged && wasCutShort(*l.Own) {
+		isCutShort := v.Exit == verdict.ExitViolated && l.Own != nil && l.Status != verdict.NotJudged && wasCutShort(*l.Own)
+		if isCutShort || l.Status == verdict.Inconclusive {
 			finished = false
 		}
 		if level := map[verdict.Status]string{verdict.Held: "note", verdict.NotJudged: "note", verdict.Inconclusive: "warning"}[l.Status]; level != "" {

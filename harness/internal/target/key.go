@@ -7,10 +7,12 @@ import (
 	"encoding/json"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/tidwall/gjson"
 	"github.com/tidwall/sjson"
 )
 
@@ -116,15 +118,20 @@ func (k Key) Place(path string, body []byte, sent []string) (newPath string, new
 	value := strings.Join(sent, "")
 	switch k.In {
 	case KeyInBody:
-		if len(sent) > 1 || !isObject(body) {
+		if len(sent) > 1 || !k.fitsInto(body) {
 			return path, body, false
 		}
 		object, err := bytes.TrimSpace(body), error(nil)
 		before, after, _ := bytes.Cut(body, object) // sjson may drop white space
-		if len(sent) == 0 {
-			object, err = sjson.DeleteBytes(object, k.Name)
-		} else {
+		switch {
+		case len(sent) > 0 && object[0] == '[':
+			object, err = sjson.SetBytes(k.withFurtherKeys(object, value), k.Name, value)
+		case len(sent) > 0:
 			object, err = sjson.SetBytes(object, k.Name, value)
+		case object[0] == '[' && !strings.Contains(k.Name, "."): // the later arguments keep their places
+			object, err = sjson.SetBytes(object, k.Name, nil)
+		default:
+			object, err = sjson.DeleteBytes(object, k.Name)
 		}
 		return path, slices.Concat(before, object, after), err == nil
 	case KeyInPath:
@@ -165,6 +172,21 @@ func withParts(body, name string, values []string) string {
 
 // keyField is where a path takes the key.
 const keyField = "{{key}}"
+
+// fitsInto reports whether a body has a place for the key. In an array, such as a batch or a list of arguments, the
+// name must begin with the number of an element: 0.request_id.
+func (k Key) fitsInto(body []byte) bool {
+	if isObject(body) {
+		return true
+	}
+	first, _, isInside := strings.Cut(k.Name, ".")
+	if _, err := strconv.ParseUint(first, 10, 32); err != nil || !json.Valid(body) {
+		return false
+	}
+	list := gjson.ParseBytes(body)
+	element := list.Get(first)
+	return list.IsArray() && element.Exists() && (element.Type == gjson.JSON) == isInside
+}
 
 func isObject(body []byte) bool {
 	return bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) && json.Valid(body)

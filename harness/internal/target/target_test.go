@@ -199,6 +199,45 @@ func TestAKeyIsPutIntoItsPlace(t *testing.T) {
 	}
 }
 
+func TestAKeyInAnArrayStandsInTheElementThatItsNameBeginsWith(t *testing.T) {
+	const body = `[{"v":{"id":"a"}},"b",5]`
+	for _, c := range []struct {
+		name string
+		sent []string
+		want string // "" if there is no place
+	}{
+		{"0.v.id", []string{"k"}, `[{"v":{"id":"k"}},"b",5]`},
+		{"0.v.id", nil, `[{"v":{}},"b",5]`},
+		{"1", []string{"k"}, `[{"v":{"id":"a"}},"k",5]`},
+		{"1", nil, `[{"v":{"id":"a"}},null,5]`},
+		{"0", []string{"k"}, ""},
+		{"1.id", []string{"k"}, ""},
+		{"3.id", []string{"k"}, ""},
+	} {
+		_, got, placed := Key{In: KeyInBody, Name: c.name}.Place("/", []byte(body), c.sent)
+		if placed != (c.want != "") || placed && string(got) != c.want {
+			t.Errorf("%s, %q: %s, %t", c.name, c.sent, got, placed)
+		}
+	}
+}
+
+func TestTheOtherKeysOfABatchFollowTheKey(t *testing.T) {
+	const other = "9a8b7c6d-1111-4222-8333-444455556666"
+	k := Key{In: KeyInBody, Name: "0.key"}
+	place := func(body, key string) string {
+		_, placed, _ := k.Place("/", []byte(body), []string{key})
+		return string(placed)
+	}
+	const body = `[{"key":"a"},{"input":{"key":"` + other + `"}},{"key":"b","cart":"` + other + `"}]`
+	first, second := place(body, "k1"), place(body, "k2")
+	if strings.Replace(first, "k1", "k2", 1) == second || place(first, "k1") != first || place(first, "k2") != second {
+		t.Errorf("under two keys:\n%s\n%s", first, second)
+	}
+	if !strings.HasSuffix(first, `{"key":"b","cart":"`+other+`"}]`) {
+		t.Errorf("another value has changed: %s", first)
+	}
+}
+
 func TestAKeyIsSentInItsFormat(t *testing.T) {
 	const id = `[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}`
 	for format, pattern := range map[string]string{"uuid4": "^" + id + "$", "quoted": `^"` + id + `"$`, "opaque": "^[a-z2-7]{24}$", "uuid7": `^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`} {

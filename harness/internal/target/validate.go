@@ -221,8 +221,9 @@ func (t Target) validateEndpoints() error {
 				continue
 			}
 			body, _ := parseTemplate(text.text, known) // parsed above
-			if !isObject(body.fill(nil, Values{Key: strings.Repeat("0", 36)})) {
-				return fmt.Errorf("%s: must be a JSON object, because key.in: body adds the key to it; write one such as {\"item\": \"book\"}", text.field)
+			if !t.Key.fitsInto(body.fill(nil, Values{Key: strings.Repeat("0", 36)})) {
+				return fmt.Errorf("%s: must be a JSON object, because key.in: body adds the key to it; write one such as {\"item\": \"book\"}. "+
+					"For an array, begin key.name with the number of an element, as in 0.request_id", text.field)
 			}
 		}
 		for i, other := range e.OtherRequests {

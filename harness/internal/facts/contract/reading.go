@@ -106,7 +106,7 @@ func (c *Contract) Read(a Received) Reading {
 			status = cmp.Or(streamedStatus(a.Body), status)
 		}
 		if m.Undeclared == ByControls && Success(status) && !m.looksLikeSuccess(a) {
-			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: IsProtocolError(a.Body)}
+			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: HasProtocolError(a.Body)}
 		}
 	}
 	return Reading{Answer: c.Classify(status, a.Marked, a.Body), Status: status}

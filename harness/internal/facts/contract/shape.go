@@ -28,8 +28,9 @@ const (
 	anyValue = "*"
 
 	bodyPart   = "body"
-	pathPart   = "path " // before the number of a segment
-	memberPart = "json " // before the member's path
+	pathPart   = "path "   // before the number of a segment
+	memberPart = "json "   // before the member's path
+	failedPart = "failed " // before the place of a call that has failed in a batch
 
 	deepestMember = 5
 )
@@ -90,6 +91,9 @@ func partsOf(a Received) map[string]string {
 		}
 	} else if body := gjson.ParseBytes(a.Body); body.Type == gjson.JSON && gjson.Valid(body.Raw) {
 		addMembers(parts, memberPart, body, deepestMember)
+		for _, place := range failedCalls(a.Body) {
+			parts[failedPart+strconv.Itoa(place)] = "true"
+		}
 	} else {
 		parts[bodyPart] = strings.TrimSpace(string(a.Body))
 	}
@@ -144,12 +148,16 @@ func (s shape) namesResult() bool {
 func (s shape) fits(parts map[string]string) bool {
 	var added, missing, changed, flipped, hasResult, lacksResult bool
 	for name := range parts {
-		added = added || s[name] == part{}
+		isNew := s[name] == part{}
+		if isNew && strings.HasPrefix(name, failedPart) {
+			return false
+		}
+		added = added || isNew
 	}
 	for name, p := range s {
 		value, has := parts[name]
 		switch {
-		case p.Optional:
+		case p.Optional, strings.HasPrefix(name, failedPart):
 		case !has:
 			missing, lacksResult = true, lacksResult || p.Generated
 		case !p.allows(value):

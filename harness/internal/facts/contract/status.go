@@ -23,12 +23,32 @@ func Success[S int | int16](status S) bool { return Class(int(status)) == 2 }
 func NoRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // IsProtocolError tells whether a body is an error of GraphQL, JSON-RPC or a stream of tRPC. All send it with status 200.
+// A batch is one if each of its calls has failed.
 func IsProtocolError(body []byte) bool {
 	if !bytes.Contains(body, []byte(`"error`)) {
 		return false
 	}
 	answer := gjson.ParseBytes(body)
+	if failed := failedCalls(body); len(failed) > 0 {
+		return len(failed) == len(answer.Array())
+	}
 	return isGraphQLError(answer) || isRPCError(answer) || streamedStatus(body) != 0
+}
+
+// HasProtocolError is also true for a batch in which only some calls have failed.
+func HasProtocolError(body []byte) bool { return len(failedCalls(body)) > 0 || IsProtocolError(body) }
+
+// failedCalls lists the places of the errors in the answer to a batch, which is an array.
+func failedCalls(body []byte) (places []int) {
+	if !bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")) || !bytes.Contains(body, []byte(`"error`)) {
+		return nil
+	}
+	for i, answer := range gjson.ParseBytes(body).Array() {
+		if isGraphQLError(answer) || isRPCError(answer) || isTRPCError(answer) {
+			places = append(places, i)
+		}
+	}
+	return places
 }
 
 func isGraphQLError(answer gjson.Result) bool {

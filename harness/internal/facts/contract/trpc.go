@@ -32,3 +32,8 @@ func streamedStatus(body []byte) (status int) {
 	}
 	return status
 }
+
+// isTRPCError takes one answer of a batch, with or without the wrapper of a transformer.
+func isTRPCError(answer gjson.Result) bool {
+	return answer.Get("error.data.httpStatus").Exists() || answer.Get("error.json.data.httpStatus").Exists()
+}

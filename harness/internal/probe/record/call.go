@@ -19,12 +19,16 @@ type call struct {
 	form    string // its shape
 	clicked *click // never nil
 
+	unknownHashes []string // of persisted queries whose documents were not heard yet
+
 	isEarly bool   // it is among the first of its shape and its route
 	unseen  string // why its changes are not looked at, although they may be new; "" otherwise
 }
 
 // begin implements relay.begin.
 func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
+	var unknownHashes []string
+	r.locked(func() { req, unknownHashes = r.persisted.complete(req) })
 	var heard *exchange
 	learn := func(a answer) {
 		r.upkeep.finder.Hear(req.Header, a.header)
@@ -40,7 +44,7 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 		return learn
 	}
 	wants := req.intent()
-	c := &call{Request: req, of: of, form: req.shape(), clicked: cmp.Or(req.click, &click{})}
+	c := &call{Request: req, of: of, form: req.shape(), clicked: cmp.Or(req.click, &click{}), unknownHashes: unknownHashes}
 	c.clicked.route, c.clicked.intent = of.Name, wants
 	r.locked(func() { c.asked = of.askedBy(wants) })
 	if !r.turns.await(ctx) {
@@ -106,24 +110,35 @@ func (r *recorder) noteAnswer(c *call, k *Kept, a answer) {
 		work := r.upkeep.work(k.Changes)
 		c.clicked.work = workOf(work)
 		c.of.miss(overSocket, len(work) == 0 && c.unseen == "" && (c.of.Why == "" || c.of.Reads))
+	case r.mayAskForDocument(c, k, a):
+		c.clicked.awaitsDocument = true
+		r.persisted.postpone(c.unknownHashes, func() { c.noteRefusal(k, a) })
 	case !a.succeeded():
-		c.of.refused(a.status)
-		c.of.refusedAt = k.State
-		c.asked.refuse(a.status, contract.Answered(a.status), c.click != nil)
-		c.asked.noteLoser(c.Request)
+		c.noteRefusal(k, a)
 	case c.unseen != "":
 		c.of.miss(c.unseen, false)
 		c.asked.unseen[c.form] = Missed{Why: c.unseen}
 	case len(r.upkeep.work(k.Changes)) == 0 && contract.IsProtocolError(a.body):
-		c.asked.refuse(a.status, "answered with an error in its body", c.click != nil)
-		c.of.miss(c.asked.refusal.Why, false)
-		c.of.Failed = true
-		c.asked.noteLoser(c.Request)
+		c.noteRefusal(k, a)
 	case k.State != nil:
 		r.noteSuccess(c, k, a)
 	default:
 		c.asked.noteOther(c.Request)
 	}
+}
+
+// noteRefusal takes an answer whose status or body is an error.
+func (c *call) noteRefusal(k *Kept, a answer) {
+	if a.succeeded() {
+		c.asked.refuse(a.status, "answered with an error in its body", c.click != nil)
+		c.of.miss(c.asked.refusal.Why, false)
+		c.of.Failed = true
+	} else {
+		c.of.refused(a.status)
+		c.of.refusedAt = k.State
+		c.asked.refuse(a.status, contract.Answered(a.status), c.click != nil)
+	}
+	c.asked.noteLoser(c.Request)
 }
 
 func (r *recorder) noteSuccess(c *call, k *Kept, a answer) {

@@ -21,6 +21,8 @@ type click struct {
 	changes []effect.Change // also those that are no work
 
 	saved *Click // nil if it was not written down
+
+	awaitsDocument bool // it is a persisted query that was refused, perhaps only for its unknown hash
 }
 
 // lacks lists the wanted work that is not among some. c may be nil.

@@ -92,7 +92,7 @@ func (p *Person) noteWork(req Request, a answer) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := req.click
-	if req.onlyKeepsSocket() || c.intent.onlyReads && c.kept == "" {
+	if req.onlyKeepsSocket() || c.awaitsDocument || c.intent.onlyReads && c.kept == "" {
 		return
 	}
 	name, why := withLabel(c.route, c.intent.procedure), ""

@@ -140,6 +140,7 @@ type recorder struct {
 	ports      ports
 	upkeep     upkeep
 	firstWords firstWords
+	persisted  persistedQueries
 	unseen     int // writes that have passed without a turn
 }
 
@@ -164,7 +165,7 @@ type route struct {
 func newRecorder(s stores, names Names) *recorder {
 	return &recorder{
 		stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turns: newTurns(), ports: ports{},
-		upkeep: upkeep{ofVisitors: map[string]bool{}},
+		upkeep: upkeep{ofVisitors: map[string]bool{}}, persisted: newPersistedQueries(),
 	}
 }
 
@@ -289,6 +290,7 @@ func marksOf(changes []effect.Change) (marks []string) {
 func (r *recorder) result() Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.persisted.noteRefusals()
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
 		of := r.routes[name]
 		if len(of.kept) == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {

@@ -31,7 +31,6 @@ func exportAndTest(cmd *cobra.Command, f testFlags) error {
 	if err := markDraft(f.export, false); err != nil {
 		return exitWith(exitUsage, fmt.Errorf("--export: %w", err))
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "Commit %s too. This now runs as it will in CI: idemstorm test %[1]s\n", f.export)
 	f.file, f.export = f.export, ""
 	f.curl.listen, f.curl.drafted = false, false
 	if err := f.loadLocal(); err != nil {

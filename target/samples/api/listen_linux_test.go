@@ -109,7 +109,8 @@ func (p project) expectNoPassword(t *testing.T) {
 // exportToClone copies only what a team commits. The commands of the clone begin with the arguments of env.
 func (p project) exportToClone(t *testing.T, route string) project {
 	t.Helper()
-	p.expect(t, []string{"test", "--export", "ci.yaml", "--only", "explore", "--route", route}, 1, "set CLICKS_WORD in CI", "✗ "+route)
+	p.expect(t, []string{"test", "--export", "ci.yaml", "--only", "explore", "--route", route}, 1,
+		"set CLICKS_WORD in CI", "CLICKS_WORD=… ", "✗ "+route)
 	clone := project{dir: p.dir + "-clone", idemstorm: "env"}
 	err := os.Mkdir(clone.dir, 0o755)
 	for _, file := range []string{"server.js", "schema.sql", "ci.yaml", "ci.clicks.json"} {

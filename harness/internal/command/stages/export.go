@@ -13,6 +13,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -43,9 +44,19 @@ func (t *Test) exportClicks(ctx context.Context) (combined.Result, error) {
 	if err != nil {
 		return result, err
 	}
+	needed = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(needed, maps.Keys(values)))))
 	t.tell(fmt.Sprintf("Wrote %s. What you have typed and uploaded stands in it, so read it before you commit it.", file) +
-		variablesForCI(t.o.Target, slices.AppendSeq(needed, maps.Keys(values))))
+		variablesForCI(t.o.Target, needed))
+	t.tell(fmt.Sprintf("Commit %s too. This now runs as it will in CI: %s", t.o.Export, commandWith(needed, t.o.Export)))
 	return result, nil
+}
+
+// commandWith is the command that tests a file, with a gap for the value of each variable.
+func commandWith(variables []string, file string) (line string) {
+	for _, name := range variables {
+		line += name + "=… "
+	}
+	return line + probe.TestCommand(file)
 }
 
 // copyOfTargetFile returns the text of Options.Export, and the variables that it needs. An earlier copy stays as it is,
@@ -85,7 +96,7 @@ func (t *Test) setVariables(values map[string]string) (err error) {
 // variablesForCI returns the sentences that say where CI gets the variables of an export. Each begins with a space.
 func variablesForCI(of target.Target, names []string) (text string) {
 	byFile := map[string][]string{}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+	for _, name := range names {
 		file := target.FileOfVariable(of, name)
 		byFile[file] = append(byFile[file], name)
 	}

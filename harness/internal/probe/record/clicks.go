@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -80,37 +81,48 @@ func LoadClicks(file string, lookup func(name string) string) (c Clicks, _ error
 	if err != nil {
 		return c, err
 	}
+	if text, err = textfile.Decode(text); err != nil {
+		return c, fmt.Errorf("%s is damaged: %w", file, err)
+	}
 	var head struct{ Schema int }
-	err = errors.Join(json.Unmarshal(text, &head), json.Unmarshal(text, &c))
+	_ = json.Unmarshal(text, &head) // the next call finds the same mistake
+	err = json.Unmarshal(text, &c)
 	if head.Schema > clicksVersion {
 		return c, fmt.Errorf("%s has version %d, and this Idemstorm reads only version %d; upgrade it", file, head.Schema, clicksVersion)
 	}
-	if err != nil || !c.isWhole() {
-		return c, fmt.Errorf("%s is damaged", file)
+	if err != nil {
+		return c, fmt.Errorf("%s is damaged: %s", file, mistakeInJSON(text, err))
+	}
+	if lack := c.lack(); lack != "" {
+		return c, fmt.Errorf("%s is damaged: %s", file, lack)
 	}
 	if err := c.fillIn(lookup); err != nil {
 		return c, fmt.Errorf("%s: %w", file, err)
 	}
-	for _, r := range c.Requests {
+	for i, r := range c.Requests {
 		if _, err := url.ParseRequestURI(r.Path); err != nil { // a variable may hold the whole path
-			return c, fmt.Errorf("%s is damaged", file)
+			return c, fmt.Errorf("%s is damaged: request %d needs a path, such as /orders", file, i+1)
 		}
 	}
 	return c, nil
 }
 
-func (c Clicks) isWhole() bool {
-	for _, r := range c.Requests {
+// lack says what the clicks need to be played; "" for nothing.
+func (c Clicks) lack() string {
+	for i, r := range c.Requests {
 		if r == nil || r.Header == nil || !httpguts.ValidHeaderFieldName(r.Method) {
-			return false
+			return fmt.Sprintf(`request %d needs "method" and "header"`, i+1)
 		}
 		for _, values := range r.Header {
 			if len(values) == 0 {
-				return false
+				return fmt.Sprintf("request %d has a header without a value", i+1)
 			}
 		}
 	}
-	return c.Schema > 0 && len(c.Requests) > 0 && c.Port > 0 && c.Port <= math.MaxUint16
+	if c.Schema <= 0 || len(c.Requests) == 0 || c.Port <= 0 || c.Port > math.MaxUint16 {
+		return `it needs "schema", a valid "port", and "requests"`
+	}
+	return ""
 }
 
 // save replaces the file at once. Only its owner can read it at any moment, since it has what was typed into a log-in.

@@ -73,6 +73,26 @@ func TestAFileThatCannotBePlayedGetsOneLine(t *testing.T) {
 	}
 }
 
+func TestAMistakeInEditedClicksIsNamedWithItsLine(t *testing.T) {
+	const whole = "{\"schema\": 1,\n\"port\": 1,\n\"requests\": [\n{\"method\": \"PUT\", \"path\": \"/\", \"header\": {}}\n]}"
+	file := filepath.Join(t.TempDir(), "ci.clicks.json")
+	for _, c := range []struct{ old, now, want string }{
+		{"{", "\uFEFF{", "<nil>"},
+		{"{}}", "{}},", "line 4: JSON allows no comma"},
+		{`"port"`, "// ours\n\"port\"", "line 2: JSON has no comments"},
+		{`"port": 1`, `"port": "1"`, `line 2: "port" cannot be a JSON string`},
+		{`"port": 1,`, `"port": 1`, "line 3: invalid character"},
+		{`"method": "PUT", `, "", `request 1 needs "method"`},
+	} {
+		if err := os.WriteFile(file, []byte(strings.Replace(whole, c.old, c.now, 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := LoadClicks(file, os.Getenv); !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%q: %v, want %s", c.now, err, c.want)
+		}
+	}
+}
+
 func TestAPlayerUsesWhatTheServiceDrawsNow(t *testing.T) {
 	const uuid, other = "0b0e4c1a-7d55-4c59-9f0e-1d2f3a4b5c6d", "9a8b7c6d-1111-4222-8333-444455556666"
 	for _, c := range []struct{ answer, request, old, now string }{ // a header, and after | a body

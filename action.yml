@@ -7,11 +7,14 @@ inputs:
     description: The target file that describes your service (idemstorm help target-file)
     default: idemstorm.yaml
   test:
-    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (idemstorm help guides/test). A file with record or accept implies it
+    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (idemstorm help guides/test). A file with record, listen or accept implies it
     default: "false"
   shard:
     description: Test only a part of the routes, such as 2/4. It implies test
     default: ""
+  strict:
+    description: Let idemstorm test fail for a warning too, which is a wrong answer beside right data. Scenarios and explore always do
+    default: "false"
   scenarios:
     description: Names of scenarios, separated by spaces (default, every scenario that the target file has enough information for)
     default: ""
@@ -120,13 +123,14 @@ runs:
       id: choose
       shell: bash
       run: |
-        # run and explore cannot record, and ignore accepted findings. Chosen scenarios still get them.
-        fields='record|accept'
-        if [ -n "$SCENARIOS$FOR_RUN" ]; then fields=record; fi
-        if [ -n "$SHARD" ] || LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($fields)[\"']? *:" > /dev/null; then TEST=true; fi
+        # run and explore cannot record or play clicks, and ignore accepted findings. Chosen scenarios still get them.
+        fields='record|listen|accept'
+        if [ -n "$SCENARIOS$FOR_RUN" ]; then fields='record|listen'; fi
+        if [ -n "$SHARD" ] || LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($fields)[\"']? *:" |
+          grep -viE "^[\"']?listen[\"']? *: *false" > /dev/null; then TEST=true; fi
         echo "test=$TEST" >> "$GITHUB_OUTPUT"
         if [ "$TEST" = true ] && [ -n "$FOR_RUN" ]; then
-          echo "::error::suite, p99, max-errors and baseline apply to scenarios, but this job runs idemstorm test. Give them a job without test, shard and record."
+          echo "::error::suite, p99, max-errors and baseline apply to scenarios, but this job runs idemstorm test. Give them a job without test, shard, record and listen."
           exit 2
         fi
       env:
@@ -139,8 +143,11 @@ runs:
       id: test
       if: ${{ steps.choose.outputs.test == 'true' }}
       shell: bash
-      run: idemstorm test "$TARGET" --out "$OUT" ${SHARD:+--shard "$SHARD"}
-      env: {SHARD: "${{ inputs.shard }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
+      run: |
+        flags=(--out "$OUT" ${SHARD:+--shard "$SHARD"})
+        if [ "${STRICT:-}" = true ]; then flags+=(--strict); fi
+        idemstorm test "$TARGET" "${flags[@]}"
+      env: {SHARD: "${{ inputs.shard }}", STRICT: "${{ inputs.strict }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Send duplicate requests
       id: run
       if: ${{ steps.choose.outputs.test != 'true' }}

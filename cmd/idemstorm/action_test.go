@@ -89,6 +89,9 @@ func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
 		{"version: 4\n", "TEST=true", "true"},
 		{"version: 4\n", "SHARD=1/2", "true"},
 		{"\uFEFFrecord: npm test\r\n", "SCENARIOS=race", "true"},
+		{"version: 5\nlisten: true # not false\n", "SCENARIOS=", "true"},
+		{"version: 5\nlisten: true\n", "SCENARIOS=race", "true"},
+		{"version: 5\nlisten: false\ndatabase:\n  listen: 127.0.0.1:6543\n", "SCENARIOS=", "false"},
 		{"version: 4\naccept:\n", "SCENARIOS=", "true"},
 		{"version: 4\naccept:\n", "SCENARIOS=race", "false"},
 	} {
@@ -102,14 +105,17 @@ func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
 	}
 }
 
-func TestTheActionPassesItsShardOn(t *testing.T) {
+func TestTheActionPassesItsShardAndStrictOn(t *testing.T) {
 	mocks := t.TempDir()
 	if err := os.WriteFile(filepath.Join(mocks, "idemstorm"), []byte("#!/bin/sh\necho $# \"$@\" >>\"$GITHUB_OUTPUT\""), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for shard, want := range map[string]string{"": "4 test a --out b", "2/4": "6 test a --out b --shard 2/4"} {
-		if got := actionStep(t, "test", "TARGET=a", "OUT=b", "SHARD="+shard, "PATH="+mocks); got[0] != want {
-			t.Errorf("shard %q: %q", shard, got)
+	for env, want := range map[string]string{
+		"SHARD=": "4 test a --out b", "SHARD=2/4": "6 test a --out b --shard 2/4",
+		"STRICT=false": "4 test a --out b", "STRICT=true": "5 test a --out b --strict",
+	} {
+		if got := actionStep(t, "test", "TARGET=a", "OUT=b", env, "PATH="+mocks); got[0] != want {
+			t.Errorf("%s: %q", env, got)
 		}
 	}
 }

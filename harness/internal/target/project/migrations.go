@@ -44,13 +44,44 @@ var migrationTools = [][2]string{
 	{"cmd/migrate/main.go", "go run ./cmd/migrate up"},
 }
 
-// Migrations lists the scripts of the project, the usual tools, and the folders of SQL migrations. A command comes first
-// because it also notes what it has applied. Pushes and schema files come last, since they may lack a constraint that
-// a migration adds. server is the command of the service. Migrations runs nothing.
-func (p Project) Migrations(server []string) (list []Migration) {
+// Migrations lists those of the project, and then those of the packages of its workspace that it depends on. server is
+// the command of the service. Migrations runs nothing.
+func (p Project) Migrations(server []string) []Migration {
 	if p.Dir == "" {
 		return nil
 	}
+	python := p.python(server)
+	list := p.ownMigrations(python)
+	for _, dir := range packagesUsedBy(p.Dir) {
+		list = append(list, p.migrationsOf(Project{Dir: dir}, python)...)
+	}
+	return list
+}
+
+// migrationsOf names the migrations of another package from the folder of the project.
+func (p Project) migrationsOf(other Project, python string) (list []Migration) {
+	folder := p.relative(other.Dir)
+	if strings.Contains(python, "/") && !filepath.IsAbs(python) {
+		python = other.relative(filepath.Join(p.Dir, python))
+	}
+	for _, m := range other.ownMigrations(python) {
+		switch {
+		case m.Command != "" && plainFolder.MatchString(folder):
+			list = append(list, Migration{Command: "cd " + folder + " && " + m.Command})
+		case m.File != "" && !filepath.IsLocal(folder): // the project has found the files below it
+			list = append(list, Migration{File: filepath.Join(folder, m.File)})
+		}
+	}
+	return list
+}
+
+// plainFolder matches a path that needs no quotes in a command.
+var plainFolder = regexp.MustCompile(`^[\w.@][\w.@/-]*$`)
+
+// ownMigrations lists the scripts of the project, the usual tools, and the folders of SQL migrations. A command comes
+// first because it also notes what it has applied. Pushes and schema files come last, since they may lack a constraint
+// that a migration adds.
+func (p Project) ownMigrations(python string) (list []Migration) {
 	var last []Migration
 	add := func(command, runs string) {
 		if pushesModels.MatchString(command + "\n" + runs) {
@@ -69,7 +100,7 @@ func (p Project) Migrations(server []string) (list []Migration) {
 	}
 	for _, tool := range migrationTools {
 		if p.has(tool[0]) {
-			add(strings.Replace(tool[1], "python3", p.python(server), 1), "")
+			add(strings.Replace(tool[1], "python3", python, 1), "")
 		}
 	}
 	list = append(list, p.ofTypeORM()...)

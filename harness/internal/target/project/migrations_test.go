@@ -53,3 +53,33 @@ func TestTheOnlyFileThatCreatesTablesNeedsNoUsualName(t *testing.T) {
 		}
 	}
 }
+
+func TestMigrationsAreFoundInThePackagesThatTheServiceDependsOn(t *testing.T) {
+	root, files := t.TempDir(), fstest.MapFS{}
+	for name, text := range map[string]string{
+		"package.json":                      `{"workspaces": ["apps/*", "packages/*"]}`,
+		"apps/api/package.json":             `{"name": "api", "dependencies": {"@shop/core": "workspace:*"}}`,
+		"apps/blog/package.json":            `{"name": "blog", "scripts": {"migrate": "a"}}`,
+		"packages/core/package.json":        `{"name": "@shop/core", "dependencies": {"@shop/db": "*", "api": "*"}}`,
+		"packages/store/package.json":       `{"name": "@shop/db", "scripts": {"db:migrate": "a", "db:setup": "docker compose up"}}`,
+		"packages/store/migrations/001.sql": "",
+	} {
+		files[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	if err := os.CopyFS(root, files); err != nil {
+		t.Fatal(err)
+	}
+	for dir, want := range map[string][]Migration{
+		"apps/api":  {{Command: "cd ../../packages/store && npm run db:migrate"}, {File: "../../packages/store/migrations"}},
+		"apps/blog": {{Command: "npm run migrate"}},
+		".": {
+			{File: "packages/store/migrations"},
+			{Command: "cd apps/blog && npm run migrate"},
+			{Command: "cd packages/store && npm run db:migrate"},
+		},
+	} {
+		if got := (Project{Dir: filepath.Join(root, dir)}).Migrations(nil); !slices.Equal(got, want) {
+			t.Errorf("%s: %q, want %q", dir, got, want)
+		}
+	}
+}

@@ -23,14 +23,31 @@ func librariesWithWorkspace(dir string) []string {
 				names = append(names, librariesOfFolder(member)...)
 			}
 		} else if slices.Contains(members, dir) {
-			return append(withDependencies(names, members), librariesOfFolder(root)...)
+			names, _ = withDependencies(names, members)
+			return append(names, librariesOfFolder(root)...)
 		}
 	}
 	return names
 }
 
-// withDependencies adds the libraries of each package of a workspace that some names lead to.
-func withDependencies(names, members []string) []string {
+// packagesUsedBy lists the folders of the packages of its workspace that a package depends on, the nearest first. The
+// root of a workspace uses all of them.
+func packagesUsedBy(dir string) []string {
+	for root := range upToRepository(dir) {
+		members := membersOf(root)
+		if root == dir && len(members) > 0 {
+			return slices.DeleteFunc(members, func(member string) bool { return member == dir })
+		}
+		if slices.Contains(members, dir) {
+			_, used := withDependencies(librariesOfFolder(dir), members)
+			return slices.DeleteFunc(used, func(member string) bool { return member == dir })
+		}
+	}
+	return nil
+}
+
+// withDependencies adds the libraries of each package of a workspace that some names lead to. used has their folders.
+func withDependencies(names, members []string) (_, used []string) {
 	unread := map[string]string{}
 	for _, member := range members {
 		var stated struct{ Name string }
@@ -40,10 +57,10 @@ func withDependencies(names, members []string) []string {
 	for i := 0; i < len(names); i++ {
 		if member, found := unread[names[i]]; found {
 			delete(unread, names[i])
-			names = append(names, librariesOfFolder(member)...)
+			names, used = append(names, librariesOfFolder(member)...), append(used, member)
 		}
 	}
-	return names
+	return names, used
 }
 
 var isPackage = regexp.MustCompile(`/(package\.json|go\.mod|(pyproject|Cargo)\.toml|pom\.xml|build\.gradle(\.kts)?)$`)

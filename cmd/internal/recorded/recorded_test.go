@@ -29,7 +29,7 @@ func load(t *testing.T, f File, err error) target.Target {
 		t.Setenv(name, value)
 	}
 	loaded, err := target.Parse("shop.yaml", f.Text)
-	if err != nil || loaded.Running() || loaded.Version != 5 {
+	if err != nil || loaded.Running() || loaded.Version != target.Version {
 		t.Fatalf("%v:\n%s", err, f.Text)
 	}
 	return loaded

@@ -40,3 +40,16 @@ func TestAStepSaysThatItCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestAPollThatFindsWorkDiffersFromAnIdleOne(t *testing.T) {
+	for answer, found := range map[string]bool{
+		`lastErrorObject {"n":1,"updatedExisting":true} value {"_id":7}`: true, `cursor {"firstBatch":[{"_id":7}]}`: true,
+		`lastErrorObject {"n":0,"updatedExisting":false} value null`: false, `cursor {"firstBatch":[]}`: false,
+	} {
+		o := step.Outcome{Tags: []string{answer}}
+		at(store.Spec{}, "").CompleteOutcome(&o)
+		if o.Found != found {
+			t.Errorf("%s: %t", answer, o.Found)
+		}
+	}
+}

@@ -40,7 +40,7 @@ const MOST_CALLERS = 30
 const functionOf = (site) => `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`
 
 // These resources continue the work of the line that has made them. A socket outlives that line.
-const CONTINUES = /^(PROMISE|TickObject|Microtask|Immediate|Timeout|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/
+const CONTINUES = /^(PROMISE|TickObject|Microtask|Immediate|Timeout|TCPCONNECTWRAP|GETADDRINFOREQWRAP|QUERYWRAP)$/
 
 // For old targets, compilers replace await with these helpers. Their caller is the first line of the function.
 const REPLACES_AWAIT = /\/tslib\/|async_?to_?generator/i
@@ -68,9 +68,20 @@ function traceWrites() {
 
   const hasNoAnswer = (socket) => writes.has(socket) && !socket.destroyed && writes.get(socket).read === socket.bytesRead
 
-  function note(socket) {
+  // A mail client writes from the callbacks of its socket. The first mail belongs to the line that has opened that socket.
+  const openers = new WeakMap()
+  const mailsBegun = new WeakMap()
+
+  function sitesOfMail(socket, data) {
+    const command = data.slice(0, 10).toString().toUpperCase()
+    if (command === 'MAIL FROM:') mailsBegun.set(socket, (mailsBegun.get(socket) || 0) + 1)
+    return (mailsBegun.get(socket) === 1 && openers.get(socket._handle)) || []
+  }
+
+  function note(socket, data) {
     if (socket.server || !(socket.remotePort || socket.connecting)) return
-    const sites = ownSites()
+    const ofMail = attempt(() => sitesOfMail(socket, data)) || []
+    const sites = ofMail.length > 0 ? ofMail : ownSites()
     const last = writes.get(socket)
     if (last && last.isShared) return
     if (!hasNoAnswer(socket)) {
@@ -82,6 +93,7 @@ function traceWrites() {
 
   const hook = createHook({
     init(_id, type, _trigger, resource) {
+      if (type === 'TCPWRAP') attempt(() => openers.set(resource, ownSites()))
       if (CONTINUES.test(type)) {
         attempt(() => {
           const sites = ownSites()
@@ -91,8 +103,8 @@ function traceWrites() {
     },
   }).enable()
   const write = Socket.prototype.write
-  Socket.prototype.write = function () {
-    attempt(() => note(this))
+  Socket.prototype.write = function (data) {
+    attempt(() => note(this, data))
     return write.apply(this, arguments)
   }
   return {

@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -18,9 +19,9 @@ func ledgerLine(l verdict.Ledger) string {
 		switch {
 		case seen[e.Place], e.Account == verdict.AccountQuestion:
 		case e.Account == verdict.AccountCompared, e.Account == verdict.AccountViolation:
-			checked = append(checked, wording.Cut(e.Place, 40))
+			checked = append(checked, wording.Cut(cmp.Or(e.Title, e.Place), 40))
 		default:
-			ignored = append(ignored, wording.Cut(e.Place, 40))
+			ignored = append(ignored, wording.Cut(cmp.Or(e.Title, e.Place), 40))
 		}
 		seen[e.Place] = true
 	}

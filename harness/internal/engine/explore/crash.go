@@ -113,11 +113,12 @@ type CrashPlan struct {
 	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
 	Claim func(point string) bool
 
-	pastFindings bool        // see PastFindings
-	kills        ChooseKills // see WithInnerKills
-	owner        string      // see OfJob
-	onlyFirst    bool        // set by FirstPoints
-	done         []string    // names of points that have run
+	afterLines   func([]Play) // see WithLinesOfQuestions
+	pastFindings bool         // see PastFindings
+	kills        ChooseKills  // see WithInnerKills
+	owner        string       // see OfJob
+	onlyFirst    bool         // set by FirstPoints
+	done         []string     // names of points that have run
 
 	// SlowFirst begins with the points that keep a request waiting.
 	SlowFirst bool

@@ -69,9 +69,21 @@ func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *sch
 	w.addLines(steps)
 }
 
-// addSourceLines plays the first actor without a fault, if a crash point has a finding.
+// WithLinesOfQuestions returns a plan that also finds the lines for a question about a call. end ends that play.
+func WithLinesOfQuestions(p CrashPlan, end func([]Play)) CrashPlan {
+	p.afterLines = end
+	return p
+}
+
+// addSourceLines plays the first actor without a fault, if a crash point has a finding or a question about a call.
 func (c *crash) addSourceLines(ctx context.Context) {
-	if c.result.Violating == 0 || len(c.named) == 0 || !c.stage.lines.canWatch(ctx) {
+	end := func([]Play) {}
+	if c.result.Violating == 0 {
+		end = c.plan.afterLines
+	}
+	asksAboutCall := func(p schedule.CrashPoint) bool { return len(p.Outcome.Asked) > 0 }
+	needsLines := c.result.Violating > 0 || end != nil && slices.ContainsFunc(c.result.Points, asksAboutCall)
+	if !needsLines || len(c.named) == 0 || !c.stage.lines.canWatch(ctx) {
 		return
 	}
 	var violated []schedule.Violation
@@ -79,7 +91,7 @@ func (c *crash) addSourceLines(ctx context.Context) {
 		violated = append(violated, point.Outcome.Violated...)
 	}
 	defer c.stage.lines.announceIfSlow(violated)()
-	w := &watchedRun{stage: c.stage, scenario: endingWith(c.scenario, func([]Play) {})}
+	w := &watchedRun{stage: c.stage, scenario: endingWith(c.scenario, end)}
 	var steps []*schedule.Step
 	for i := range c.result.Steps {
 		steps = append(steps, &c.result.Steps[i])

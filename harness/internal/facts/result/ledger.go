@@ -21,7 +21,8 @@ var accounts = []Account{AccountViolation, AccountQuestion, AccountCompared, Acc
 
 // Entry accounts for changes at one place.
 type Entry struct {
-	Place   string  `json:"place"` // as a target file names it
+	Place   string  `json:"place"`           // as a target file names it
+	Title   string  `json:"title,omitempty"` // as people name it, if that differs, such as mail "Welcome"
 	Account Account `json:"account"`
 	Ground  string  `json:"ground,omitempty"` // how that is known: declared, known, shown or assumed
 	Rule    string  `json:"rule,omitempty"`   // the harmless rule, or the field that declares the place
@@ -49,6 +50,7 @@ func (l Ledger) Add(more ...Entry) Ledger {
 		if compareEntries(e, *kept) < 0 {
 			*kept, e = e, *kept
 		}
+		kept.Title = cmp.Or(kept.Title, e.Title)
 		if kept.Changes += e.Changes; kept.Why == "" && compareEntries(e, *kept) == 0 {
 			kept.Why = e.Why
 		}

@@ -19,6 +19,8 @@ type Outcome struct {
 	Violated   []Violation `json:"violated,omitempty"`
 	Rows       []Row       `json:"rows,omitempty"`   // what was read for the key
 	Serial     *Comparison `json:"serial,omitempty"` // of requests that are judged by their serial behaviour; then the fields about keys are empty
+
+	Asked []string `json:"asked,omitempty"` // of a crash point: the texts of its questions about a lost call or a repeated mail
 }
 
 // Violation is one broken invariant of contract section 8.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 )
 
 // This file words the questions, and lists their answers. The table chooses among them.
@@ -100,7 +101,18 @@ func askAboutLostChange(c Case, q *result.Question) {
 	q.Fixes = append([]result.Fix{Declare(c.Difference, "it must never be lost", once)}, c.ignore("it may be lost or repeated")...)
 }
 
+// AboutResentMail asks about a mail that a job has sent again after a fault. title names it for people.
+func AboutResentMail(kind, title string) result.Question {
+	d := effect.Difference{Place: effect.Place{Table: kind}, Store: effect.Calls}
+	q := result.Question{Kind: result.AmbiguousPlace, Place: kind, Owner: d.Owner(), Text: "After a fault, a job sent the " + title + " again."}
+	askAboutLostMail(Case{}, &q)
+	q.Fixes[0].If, q.Tentative = "a mail must never be sent twice", false
+	return q
+}
+
+// askAboutLostMail is tentative: another fault may show that the loss is worse.
 func askAboutLostMail(_ Case, q *result.Question) {
+	q.Tentative = true
 	q.Text += " No service can commit and send a mail in one step."
 	q.Fixes = []result.Fix{
 		{If: "a crash may lose a mail", Field: "mail", Value: "{may_be: lost}"},
@@ -109,12 +121,24 @@ func askAboutLostMail(_ Case, q *result.Question) {
 }
 
 func askAboutLostCall(c Case, q *result.Question) {
+	q.Tentative = true // as in askAboutLostMail
 	q.Text += " No service can commit and call in one step."
 	service := effect.Place{Table: c.Owner()}.Declaration()
 	q.Fixes = []result.Fix{
 		Declare(c.Difference, "it must never be lost", once),
 		{If: "a crash may lose this call", Field: "calls", Value: "{" + service + ": {may_be: lost}}"},
 	}
+}
+
+// askAboutStranded recommends nothing. The client was told of the failure, and cannot repair it.
+func askAboutStranded(c Case, q *result.Question) {
+	q.Text = strings.TrimSpace(strings.TrimPrefix(q.Text, c.Occasion) + " " + c.Occasion) // what is missing comes first
+	if mailbox.IsMail(c.Table) {
+		askAboutLostMail(c, q)
+	} else {
+		askAboutLostCall(c, q)
+	}
+	q.Tentative = false
 }
 
 func askAboutLateCall(c Case, q *result.Question) {

@@ -62,8 +62,9 @@ var Table = []Row{
 	// What was lost.
 	asks("a call or a message is lost without a fault", "",
 		func(c Case) bool { return isLost(c) && c.Faultless }, askAboutLoss),
+	asks("a fault loses a mail or a call, and each retry is refused", "", func(c Case) bool { return c.Stranded }, askAboutStranded),
 	asks("a fault loses a mail, and the file does not say which risk the service takes", "mail",
-		func(c Case) bool { return isLostCall(c) && strings.HasPrefix(c.Table, mailbox.Method+" ") }, askAboutLostMail),
+		func(c Case) bool { return isLostCall(c) && mailbox.IsMail(c.Table) }, askAboutLostMail),
 	asks("a fault loses a call that has a key, and is declared under `once`", once,
 		func(c Case) bool { return isLostCall(c) && c.Keyed && slices.Contains(c.File.OnceCalls, c.Table) }, askAboutLostCall),
 	asks("a fault loses a call that has a key, so a job could repeat it", "",
@@ -76,8 +77,8 @@ var Table = []Row{
 	asks("a count is the only trace of the work", "", func(c Case) bool { return c.OnlyTrace && c.More }, askAboutTrace),
 
 	// Proofs of bookkeeping.
-	asks("a number rises by one, in a row of its own operation", notCompared,
-		func(c Case) bool { return c.ByOne && c.Own && !c.Taken }, askWhat),
+	asks("a number rises by one with each attempt, in the record of its key", notCompared,
+		func(c Case) bool { return c.ByOne && c.Own && c.More && !c.Taken }, askWhat),
 	asks("no execution makes the change, which only adds a row or a kind of row without an amount, a call, or one to a count", notCompared,
 		isBesideExecutions, askWhat),
 	asks("a job is queued or tried twice, and its work is compared", notCompared, isSpareJob, askWhat),
@@ -135,6 +136,9 @@ func About(d effect.Difference, file effect.Declared) Decision {
 		return Decision{Row: row}
 	}
 	q := result.Question{Kind: result.AmbiguousPlace, Place: d.Place.String(), Owner: d.Owner(), Text: d.Sentence}
+	if d.Mail != "" { // a sentence that fits any place has its name
+		q.Text = strings.ReplaceAll(q.Text, d.Table, "the "+d.Mail)
+	}
 	if len(d.Example) > 0 {
 		q.Example = d.Example[len(d.Example)-1].String()
 	}

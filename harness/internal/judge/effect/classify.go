@@ -15,7 +15,8 @@ func (c *comparer) report(a aspect, found mismatch) {
 	d := c.newDifference(a, Tested, c.got.of(a))
 	off := new(big.Rat).Sub(found.got, found.want)
 	d.More, d.Faultless = found.isMore(), c.got.Faultless
-	d.Own, d.Stays = d.ByOne && !d.Existing, d.More && c.surplusStays(a)
+	d.Own, d.Stays = d.ByOne && !d.Existing && c.isInRecordOfKey(a), d.More && c.surplusStays(a)
+	d.Stranded = d.Store == Calls && !d.More && c.got.Misled != 0
 	d.Carries = d.Carries || a.quantity == added && !d.Usual && c.addsAmount(c.got, a.Table)
 	switch {
 	case c.isNoteOfFailure(a):
@@ -246,11 +247,12 @@ func (c *comparer) describe(a aspect, found mismatch, off *big.Rat, done int) st
 	case found.writes:
 		return fmt.Sprintf("%s was changed %s %s", a.Place, count("time"), usual)
 	case c.stores[a.Table] == Calls:
-		return describeSent("call", "of "+a.Table, off)
+		one, many := CallNames(a.Table, c.MailTitle(a.Table))
+		return describeSent(one, many, off)
 	case a.Destination() != "":
-		return describeSent("message", "to "+a.Destination(), off)
+		return describeSent("message to "+a.Destination(), "messages to "+a.Destination(), off)
 	case c.stores[a.Table] == Messages:
-		return describeSent("message", a.Table, off)
+		return describeSent("message "+a.Table, "messages "+a.Table, off)
 	case a.quantity == added, a.quantity == inserted:
 		return fmt.Sprintf("%s got %s %s", a.Table, count("row"), usual)
 	case a.quantity == removed:
@@ -293,13 +295,13 @@ func describeEntries(length Place, found mismatch) string {
 }
 
 // describeSent says how many calls or messages are missing, or too many.
-func describeSent(noun, which string, off *big.Rat) string {
-	n, is := show(new(big.Rat).Abs(off)), "is"
+func describeSent(one, many string, off *big.Rat) string {
+	n, what, is := show(new(big.Rat).Abs(off)), one, "is"
 	if n != "1" {
-		noun, is = noun+"s", "are"
+		what, is = many, "are"
 	}
 	if off.Sign() < 0 {
-		return fmt.Sprintf("%s %s %s %s missing.", n, noun, which, is)
+		return fmt.Sprintf("%s %s %s missing.", n, what, is)
 	}
-	return fmt.Sprintf("The service sent %s extra %s %s.", n, noun, which)
+	return fmt.Sprintf("The service sent %s extra %s.", n, what)
 }

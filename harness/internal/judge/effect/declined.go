@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -36,8 +37,9 @@ func (c *comparer) addDeclinedCalls() {
 		}
 		d := c.newDifference(a, Refusal, c.got.of(a))
 		d.Class, d.More, d.Example = Effect, true, c.changesAt(c.got, a.Place)
-		d.Expected, d.Seen = "no call that takes effect, or an answer that lets the client retry", "a refusal, and a call of "+a.Table
-		d.Sentence = fmt.Sprintf("The %s was refused for good, but its call %s was carried out.", c.words().Request, a.Table)
+		call, _ := CallNames(a.Table, d.Mail)
+		d.Expected, d.Seen = "no call that takes effect, or an answer that lets the client retry", "a refusal, and a "+call
+		d.Sentence = fmt.Sprintf("The %s was refused for good, but its %s was carried out.", c.words().Request, cmp.Or(d.Mail, "call "+a.Table))
 		if slices.Contains(c.facts.Unconfirmed, a.Place) {
 			d.Class = Unproven
 		}

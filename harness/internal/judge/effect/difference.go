@@ -45,7 +45,7 @@ type Difference struct {
 	ByOne     bool     // which only changes in steps of one
 	Taken     bool     // and falls
 	Existing  bool     // in rows that were there before
-	Own       bool     // each of which belongs to one operation
+	Own       bool     // each of which is the record of one key; see Model.isInRecordOfKey
 	Usual     bool     // each fresh request changes it
 	Steady    bool     // each repetition or refusal changes it in the same way
 	Queue     bool     // it belongs to work that is done after the answer
@@ -66,10 +66,12 @@ type Difference struct {
 	JobQueue *JobQueue // in which it may lie; nil for none
 
 	// Of a call.
-	Undeclared bool // the target file does not name its host
-	Keyed      bool // its receiver recognises a repetition
-	Rekeyed    bool // it is doubled, but see Model.MayRekey
-	Reports    bool // it is a query, or tells the time and nothing of the operation
+	Mail       string // see Model.MailTitle
+	Stranded   bool   // it is lost, and each retry was refused as after a whole execution
+	Undeclared bool   // the target file does not name its host
+	Keyed      bool   // its receiver recognises a repetition
+	Rekeyed    bool   // it is doubled, but see Model.MayRekey
+	Reports    bool   // it is a query, or tells the time and nothing of the operation
 }
 
 // doubt says that a difference rests on an assumption, if it does.
@@ -191,6 +193,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 		Carries:  a.quantity == added && m.holdsAmountOfRequest(a.Table),
 		Renewed:  a.quantity == added && (talliesOf(m.fresh, a.as(inserted)).some((*tally).nonzero) || m.replacesRows(a.Table)),
 
+		Mail:       m.MailTitle(a.Table),
 		Undeclared: slices.Contains(m.facts.Declared.UndeclaredCalls, a.Table),
 	}
 	if m.kinds.isKind(a.Table) {

@@ -34,6 +34,9 @@ func (e Example) String() string {
 }
 
 func (m *Model) exampleOf(c Change) Example {
+	if c.MailTitle() != "" {
+		return exampleOfMail(c)
+	}
 	e := Example{Table: m.kinds.stored(m.table(c)), Row: c.Row, Values: map[string]string{}}
 	text := func(value string) string { return strings.ReplaceAll(value, null, "NULL") }
 	for _, u := range delta.Of(c.Old, c.New) {

@@ -62,6 +62,7 @@ func (m *Model) book(c *Comparison, windows ...*measured) {
 				p.Column, _, _ = strings.Cut(p.Column, ".")
 			}
 			e := verdict.Entry{Place: p.Place.String(), Account: r.account, Ground: r.ground, Rule: r.name, Why: cmp.Or(why, r.why)}
+			e.Title = m.MailTitle(p.Table)
 			if e.Ground == "" {
 				e.Ground = m.groundOfEntry(r, p.aspect)
 			}

@@ -56,7 +56,7 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	}
 	d.Example = append(d.Example, m.changesAt(w, a.Place)...)
 	d.More, d.Steady, d.Queue = true, first == nil || again[:m.ownRepetitions()].accumulates(), m.drained[a.Table]
-	d.Own = d.Existing && m.isInOwnRows(a)
+	d.Own = d.Existing && m.isInOwnRows(a) && m.isInRecordOfKey(a)
 	request := m.words().Request
 	d.Expected, d.Seen = "no change by a repeated "+request, a.String()+" changed each time"
 	if a.quantity == added {
@@ -112,6 +112,18 @@ func (m *Model) isInOwnRows(a aspect) bool {
 			}
 			return false
 		})
+}
+
+// isInRecordOfKey reports whether a number stands in the record of a key, beside the work. Only attempts under that key
+// reach such a row. The quantity in a basket also rises by one, but its row is the work, and other requests add to it.
+func (m *Model) isInRecordOfKey(a aspect) bool {
+	if m.isMain(Place{Table: a.Table}) || m.holdsAllWork(a.Table) {
+		return false
+	}
+	return m.keepsAnswers(a.Table) || m.inEachExecution(a.Table, func(w *measured) bool {
+		hasKey := func(r *row) bool { return w.Key != "" && strings.Contains(r.id+string(r.last), w.Key) }
+		return slices.ContainsFunc(w.newRows(a.Table), hasKey) && !w.request.hasMember(show(&w.of(a).net))
+	})
 }
 
 // executesAgain reports whether what a repetition changes is known to be work.
@@ -199,7 +211,8 @@ func (m *Model) describeRepeated(a aspect, d Difference, again *tally, first *me
 	case d.Store == Messages:
 		return "another message " + a.Table + ", as the first time"
 	case d.Store == Calls:
-		return "another call of " + a.Table + ", as the first time"
+		call, _ := CallNames(a.Table, d.Mail)
+		return "another " + call + ", as the first time"
 	case d.Store == Files:
 		return "more text in the " + a.Table
 	case a.quantity == removed:

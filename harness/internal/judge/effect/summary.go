@@ -51,6 +51,8 @@ func (m *Model) actions() []action {
 		}
 		switch store := m.stores[a.Table]; {
 		case m.expires[a.Table] && m.exempt(a):
+		case m.MailTitle(a.Table) != "":
+			say(&calls, "sends the %s %s", m.MailTitle(a.Table), often)
 		case store == Calls:
 			say(&calls, "calls %s %s", a.Table, often)
 		case a.Destination() != "":

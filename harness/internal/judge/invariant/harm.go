@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,7 +30,7 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 	case d.During == effect.AtFault:
 		return "A message was published for work that was rolled back", d.Expected, d.Seen
 	case d.During == effect.Refusal && d.Store == effect.Calls:
-		return "The client was refused, but " + d.Table + " was carried out", d.Expected, d.Seen
+		return "The client was refused, but " + cmp.Or(d.Mail, d.Table) + " was carried out", d.Expected, d.Seen
 	case d.During != effect.Tested:
 		return "", d.Expected, d.Seen
 	case counted && d.More:
@@ -119,7 +120,8 @@ func unitOf(d effect.Difference) (one, many string, counted bool) {
 	case d.Column != "" || d.Sum || d.Existing || d.Store == effect.Files || d.Store.HoldsKeys():
 		return "", "", false
 	case d.Store == effect.Calls:
-		return "call of " + d.Table, "calls of " + d.Table, true
+		one, many = effect.CallNames(d.Table, d.Mail)
+		return one, many, true
 	case d.Destination() != "":
 		return "message to " + d.Destination(), d.Table, true
 	case d.Store == effect.Messages:
@@ -134,7 +136,8 @@ func harmOfExecutions(n int, first history.Row) string {
 	case first.Table == "charges":
 		return fmt.Sprintf("%d charges for one operation", n)
 	case first.Table == "calls":
-		return fmt.Sprintf("%d calls of %s for one operation", n, first.Fields["call"])
+		_, calls := effect.CallNames(first.Fields["call"], "")
+		return fmt.Sprintf("%d %s for one operation", n, calls)
 	case first.In != "":
 		return fmt.Sprintf("One operation was saved %d times in %s", n, first.In)
 	}

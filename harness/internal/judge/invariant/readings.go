@@ -37,7 +37,7 @@ type unclear struct {
 
 // conflict is an answer whose status can mean "in progress" or "refused".
 type conflict struct {
-	question   string
+	question   verdict.Question
 	assumption string // if its words say "in progress"
 	used       bool   // recovers has relied on the assumption
 }
@@ -79,7 +79,7 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 		if _, known := r.conflicts[body]; known {
 			return
 		}
-		c := conflict{question: meanings.Question(got)}
+		c := conflict{question: ix.questionAboutAnswer(got, "")}
 		if meanings.Undeclared != contract.ByControls && contract.IsInProgress(e.Body) {
 			ix.passing[body], c.assumption = true, meanings.Assumption(got, "try_again")
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // recovers judges every service, whatever its contract says: that only tells which answers are final. A key is stuck if a client was told for the
@@ -144,7 +145,10 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		case stored:
 			unknown = whyAllFail
 		case ambiguous && ix.contract.Meanings.Undeclared == contract.ByControls && p.last.answer() == contract.AnswerRefused:
-			unknown = ix.readings.conflicts[p.last.body].question
+			unclear = true
+			if len(res.questions) < mostLines {
+				res.questions = verdict.AddQuestions(res.questions, ix.readings.conflicts[p.last.body].question)
+			}
 		case ambiguous:
 			unknown = whyTwoMeanings
 		case float64(ix.serviceTime(from, p.asked)) < askedEnough*float64(ix.limits.Recovery):

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -74,6 +75,7 @@ type ScheduleFacts struct {
 	Evidence   evidence.Set        `json:"evidence"`
 	Recovery   time.Duration       `json:"recovery_ns,omitempty"` // 0: the key had no time to settle
 	Calls      []string            `json:"calls,omitempty"`       // that one key may make only once
+	StruckJob  bool                `json:"struck_job,omitempty"`  // the fault has struck a job, and no request
 	Unsaved    []int               `json:"unsaved,omitempty"`     // statuses that were answered before the work was saved
 	Crashes    []verdict.Crash     `json:"crashes,omitempty"`     // without a fault
 	Changes    *effect.Window      `json:"changes,omitempty"`
@@ -133,10 +135,14 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	}
 	if n := len(f.Calls); n > 1 && mayRekey {
 		j.ask(decide.Rekeyed)
+	} else if q, asks := f.askAboutMail(controls); asks {
+		j.ask(q)
 	} else if n > 1 && !(schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) {
 		kinds := strings.Join(slices.Compact(slices.Sorted(slices.Values(f.Calls))), ", ")
+		_, calls := effect.CallNames(kinds, controls.MailTitle(f.Calls[0]))
+		kinds = cmp.Or(controls.MailTitle(f.Calls[0]), kinds)
 		j.Violated = slices.Insert(j.Violated, 0, schedule.Violation{
-			Invariant: idAtMostOnce, Call: f.Calls[n-1], Harm: fmt.Sprintf("%d calls of %s for one operation", n, kinds),
+			Invariant: idAtMostOnce, Call: f.Calls[n-1], Harm: fmt.Sprintf("%d %s for one operation", n, calls),
 			Sentence: fmt.Sprintf("%s was executed %d times at another service: %s.", subject, n, kinds),
 			Expected: "at most 1 call that takes effect", Seen: fmt.Sprintf("%d calls: %s", n, kinds),
 			Harms: nameOfCalls(f.Calls...),
@@ -168,6 +174,16 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	effects := JudgeEffects(controls.Compare(*f.Changes))
 	effects.Add(j)
 	return effects
+}
+
+// askAboutMail is for a job that has sent its mail again after a fault. Each job that never loses a mail may do that, so
+// it fails only if the target file has chosen the other risk. controls may be nil.
+func (f ScheduleFacts) askAboutMail(controls *effect.Model) (q verdict.Question, asks bool) {
+	kinds := slices.Compact(slices.Clone(f.Calls))
+	if !f.StruckJob || len(f.Calls) < 2 || len(kinds) > 1 || !controls.LeavesMailOpen(kinds[0]) {
+		return q, false
+	}
+	return decide.AboutResentMail(kinds[0], controls.MailTitle(kinds[0])), true
 }
 
 // executionInChanges is the id of an execution that no row of a key shows.

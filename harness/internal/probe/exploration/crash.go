@@ -305,6 +305,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	hasSteps := func(q verdict.Question) bool { return q.Kind == verdict.NoSteps && len(result.Steps) > 0 }
 	result.SetDoubts(result.Doubts().Add(x.doubtsOfWhole(j).Without(hasSteps)).Add(x.askAboutBlocked(ctx)))
 	result.Ledger = j.Ledger
+	result.SetDoubts(explainCalls(result))
 	x.findOtherStores()
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")

@@ -32,6 +32,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		if x.repeatsKnownError(p.plays, p.isLikeRepetition || slices.ContainsFunc(slices.Concat(beside.Plays, p.plays), x.succeeded)) {
 			p.facts.Recovery = 0
 		}
+		p.facts.StruckJob = x.stage.ActingProcess() != nil
 		found.Places, err = x.comparePoint(ctx, c, &p, beside)
 		if err != nil {
 			return found, err
@@ -45,7 +46,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		return schedule.Outcome{}, ctx.Err()
 	}
 	if err == nil {
-		p.outcome.Violated = x.keepSchedule(p.facts, judged)
+		p.outcome.Violated, p.outcome.Asked = x.keepSchedule(p.facts, judged), askedAboutCalls(judged.Questions)
 	}
 	return p.outcome, err
 }

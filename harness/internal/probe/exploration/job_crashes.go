@@ -17,6 +17,9 @@ import (
 // crashAll runs the crash points of the request, and then those of each job that does its work.
 func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	plan = x.partOf(o, plan)
+	plan = explore.WithLinesOfQuestions(plan, func(plays []explore.Play) {
+		_, _ = x.awaitWork(ctx, plays) // late work must not count for the next trial
+	})
 	if o.goesOn {
 		plan = explore.PastFindings(plan)
 	}

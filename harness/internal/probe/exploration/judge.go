@@ -40,7 +40,7 @@ func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violat
 // judgeFacts saves nothing.
 func (x *rig) judgeFacts(f invariant.ScheduleFacts) invariant.Judgement {
 	var model *effect.Model
-	if f.Changes != nil || f.Unjudged != nil {
+	if f.Changes != nil || f.Unjudged != nil || len(f.Calls) > 1 && x.observer.Active() { // it knows the subjects of mails
 		model = x.observer.Model()
 	}
 	return invariant.JudgeSchedule(x.contract, model, f)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
@@ -99,6 +100,9 @@ func describe(service string, c *httpwire.Call) *step.Step {
 		Store: schedule.HTTP, Conn: c.Conn, Text: c.Method + " " + c.Path + " at " + service,
 		Form: c.Method + " " + httpwire.Form(c.Path, func(int) string { return "?" }), Name: c.Method, Brief: c.Method + " " + withoutQuery,
 		Footprint: step.Touching("calls to "+service, writes), Writes: writes, Wait: step.Wait{Polls: true},
+	}
+	if c.Method == mailbox.Method {
+		s.Text = "send the " + mailbox.Title(mailbox.Read(string(c.Body)).Subject)
 	}
 	if place, err := url.PathUnescape(strings.TrimPrefix(c.Path, "/")); service == MemorySteps && err == nil {
 		s.Store, s.Text = schedule.Memory, place

@@ -149,7 +149,7 @@ func (s *session) Data(r io.Reader) error {
 	if decoded, err := new(mime.WordDecoder).DecodeHeader(subject); err == nil {
 		subject = decoded
 	}
-	text := fmt.Sprintf("To: %s\nSubject: %s\n\n%s", strings.Join(s.to, ", "), subject, body)
+	text := mailbox.Message{To: strings.Join(s.to, ", "), Subject: subject, Text: string(body)}.Body()
 	if err := s.call(s.urlOf(subject), text); err != nil {
 		return errors.Join(err, s.conn.Close())
 	}

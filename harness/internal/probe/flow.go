@@ -57,12 +57,12 @@ func (f flowFacts) judge(mayRepeat []string) *result.Outcome {
 	o := result.Outcome{Probe: Flow, Coverage: result.Coverage{Tested: true}}
 	for _, twice := range f.Twice {
 		switch name := twice.Name(); {
-		case slices.Contains(f.MustNotRepeat, name):
+		case twice.In(f.MustNotRepeat):
 			o.Find(result.Violation{
 				Invariant: "at-most-once", Harm: "Two steps each " + twice.Change, Sentence: twice.Sentence(),
 				Expected: "1 change of " + name, Seen: "2 changes", Harms: result.Doubled(name),
 			})
-		case !slices.Contains(mayRepeat, name):
+		case !twice.In(mayRepeat):
 			o.Questions = append(o.Questions, result.Question{Kind: result.InFlow, Place: name, Text: twice.Sentence(), Fixes: []result.Fix{
 				{If: "only one step may do that", Field: "must_not_repeat", Value: strconv.Quote(name), List: true},
 				{If: "both are meant to", Field: result.FieldMayRepeat, Value: strconv.Quote(name), List: true},

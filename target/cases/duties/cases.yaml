@@ -28,9 +28,33 @@ cases:
     env: {SMTP_URL: "smtp://localhost:1025"}
     with: {curl: <buy-pass>}
     exit: 5
-    says: "mail: {may_be: lost}"
+    says: ["mail: {may_be: lost}", 1 mail "Your pass" is missing, "The fault at server.js:"]
     then:
       - {run: idemstorm check --accept out, exit: 0, says: "Tried: a retry; two at once; failures between its 2 effects."}
+  - name: a mail that no refused retry can send is asked about
+    sets: rules
+    env: {SMTP_URL: "smtp://localhost:1025"}
+    write:
+      idemstorm.yaml: |
+        <library>
+        stores: {"localhost:1025": mail}
+        request: {path: /members, body: {reader: "ann{{unique}}"}}
+        key: {in: none}
+        answers: {refusal: [{status: 409}]}
+        recovers_within: 1s
+    run: idemstorm test --only=crash-points --out=out
+    exit: 5
+    says: [1 mail "Confirm your address" is missing, "The fault at server.js:"]
+    lacks: Recommended
+    then:
+      - {append: {idemstorm.yaml: "mail: {may_be: repeated}\n"}, run: idemstorm check --accept out, exit: 5, says: That needs a new test}
+      - {run: idemstorm test --only=crash-points, exit: 1, says: 0 mails "Confirm your address" instead of 1}
+  - name: two events that send one mail are asked about
+    sets: rules
+    env: {BROKEN: 1, SMTP_URL: "smtp://localhost:1025"}
+    run: idemstorm test "--record=node flows.js fine" --schema=schema.sql --downloads=false --out=out -- node server.js
+    exit: 5
+    says: [the same mail "Your fine 300117", the events ANNOUNCED and SETTLED]
   - name: payments
     with: {curl: "curl -X POST localhost:3000/loans/4/pay"}
     cases:

@@ -3,6 +3,7 @@ const { createHmac } = require('node:crypto');
 
 const [path, ...bodies] = {
   loan: ['/loans/4', { from: 'open', to: 'reserved' }, { from: 'reserved', to: 'lent' }],
+  fine: ['/notices', { what: 'ANNOUNCED', about: '300117' }, { what: 'SETTLED', about: '300117' }],
   thread: ['/threads', { reader: 'r1' }],
   reminder: ['/reminders', { reader: 'r1' }],
   search: ['/searches', {}],

@@ -1,5 +1,7 @@
 CREATE TABLE fees (token text PRIMARY KEY, paid boolean NOT NULL);
 CREATE TABLE passes (id serial PRIMARY KEY, token text UNIQUE NOT NULL);
+CREATE TABLE fines (id int PRIMARY KEY, number text NOT NULL, state text NOT NULL, paid boolean NOT NULL);
+INSERT INTO fines VALUES (6, '300117', 'open', false);
 CREATE TABLE loans (id int PRIMARY KEY, state text NOT NULL, intent text);
 CREATE TABLE shelves (id int PRIMARY KEY, books int NOT NULL);
 CREATE TABLE threads (id serial PRIMARY KEY, reader text NOT NULL);

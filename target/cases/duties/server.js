@@ -67,6 +67,23 @@ const routes = {
     return (await db.query('SELECT id FROM passes WHERE token = $1', [key])).rows[0];
   },
 
+  // The mail follows the commit, and each retry is told that the name is taken.
+  async '/members'(db, { reader }) {
+    const { rowCount } = await db.query('INSERT INTO passes (token) VALUES ($1) ON CONFLICT DO NOTHING', [reader]);
+    if (!rowCount) return { status: 409, error: 'this name is taken' };
+    await mail('Confirm your address');
+    return { status: 201 };
+  },
+
+  // Broken: each of two notices about one fine sends the receipt.
+  async '/notices'(db, { what, about }) {
+    const { rows: [fine] } = await db.query(what === 'ANNOUNCED'
+      ? "UPDATE fines SET state = $1 WHERE number = $2 AND state = 'open' RETURNING id"
+      : 'UPDATE fines SET state = $1, paid = true WHERE number = $2 AND NOT paid RETURNING id', [what, about]);
+    if (fine && (BROKEN || what === 'ANNOUNCED')) await mail(`Your fine ${about}`);
+    return {};
+  },
+
   // Broken: a retry forgets the intent of the first attempt.
   async '/loans/4/pay'(db) {
     await db.query('SELECT pg_advisory_lock(4)');

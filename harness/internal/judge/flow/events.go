@@ -10,22 +10,25 @@ import (
 // findInEvents finds an object without a row. A provider may announce it in events of two types, such as message and
 // mention. Both then lead to the same call, which has no key, and has an id that both events have.
 func findInEvents(steps []Step) (found []Twice) {
-	senders := map[[3]string]Step{} // the first, by route and call
+	const mostSenders = 20            // of one call; the last ones are compared
+	senders := map[[3]string][]Step{} // by route and call
 	for _, step := range steps {
 		for _, c := range step.Changes {
-			if !isKeylessCall(c) || step.Type == "" {
+			if !isKeylessCall(c) {
 				continue
 			}
 			call := [3]string{step.Route, c.TableName(), string(c.New)}
-			first, known := senders[call]
-			if !known {
-				senders[call] = step
-				continue
+			earlier := senders[call]
+			for _, first := range earlier[max(0, len(earlier)-mostSenders):] {
+				if typesOf(first, step) == "" {
+					continue
+				}
+				if id := commonID(string(c.New), first, step); id != "" {
+					found = append(found, sentTwice(c, id, first, step))
+					break
+				}
 			}
-			id := commonID(string(c.New), first, step)
-			if first.Type != step.Type && id != "" {
-				found = append(found, sentTwice(c, id, first, step))
-			}
+			senders[call] = append(earlier, step)
 		}
 	}
 	return found
@@ -36,15 +39,24 @@ func isKeylessCall(c effect.Change) bool { return c.Leaves() && delta.At(c.New, 
 func sentTwice(call effect.Change, id string, first, second Step) Twice {
 	return Twice{
 		Route: second.Route, First: first.Request, Second: second.Request,
-		Row: id, Place: call.TableName(), Change: "sent the same " + call.TableName(),
+		Row: id, Place: call.TableName(), Change: sentSame(call), Types: typesOf(first, second),
 	}
 }
 
-// commonID is the longest word with a digit that a call and two requests have, apart from their route; "" for none.
+// commonID is the longest word with a digit that a call and two requests have, apart from their route. Without one, it
+// is the longest word of the call that both requests have in one field, such as the booking code QXRTZK; "" for none.
 func commonID(call string, first, second Step) (id string) {
 	has := func(text, code string) bool { return slices.Contains(word.FindAllString(text, -1), code) }
 	for _, code := range word.FindAllString(call, -1) {
 		if len(code) > len(id) && hasDigit(code) && has(first.Request, code) && has(second.Request, code) && !has(first.Route, code) {
+			id = code
+		}
+	}
+	if id != "" {
+		return id
+	}
+	for _, code := range first.Fields.sharedWith(second.Fields) {
+		if len(code) > len(id) && has(call, code) {
 			id = code
 		}
 	}

@@ -17,7 +17,8 @@ type Step struct {
 	Route   string
 	Request string // method, path and body
 	Changes []effect.Change
-	Type    string          // of an event, such as paid; "" for none
+	Type    string // of an event, such as paid; "" if no field is known to hold one
+	Fields  Fields
 	Late    []effect.Change // the calls that came between its changes and the next step. An earlier step may have made them
 }
 
@@ -29,7 +30,9 @@ type Twice struct {
 	Table  string `json:"table"` // of the object; "" if only two events name it
 	Row    string `json:"row"`
 	Place  string `json:"place"`
-	Change string `json:"change"` // for people, such as "changed products.stock by -2"
+	Change string `json:"change"`          // for people, such as "changed products.stock by -2"
+	Types  string `json:"types,omitempty"` // of two events, such as "PENDING and PAID"
+	Alias  string `json:"alias,omitempty"` // a further name, if a row and a call both show the object
 
 	// Confirm checks these.
 	differing []string // the places in which the two new rows differ, such as payments.reference
@@ -44,16 +47,26 @@ func (t Twice) Name() string {
 	return t.Place + " for one row of " + t.Table
 }
 
+// In reports whether a list of a target file names it.
+func (t Twice) In(names []string) bool {
+	return slices.Contains(names, t.Name()) || t.Alias != "" && slices.Contains(names, t.Alias)
+}
+
 // Sentence shows both steps.
 func (t Twice) Sentence() string {
-	if t.Table == "" {
-		return fmt.Sprintf("Two events about %s each %s: first %.160s, and then %.160s.", t.Row, t.Change, t.First, t.Second)
+	steps := fmt.Sprintf("first %.160s, and then %.160s.", t.First, t.Second)
+	if t.Types != "" {
+		steps = "the events " + t.Types + "."
 	}
-	return fmt.Sprintf("Two steps each %s, for row %s of %s: first %.160s, and then %.160s.", t.Change, t.Row, t.Table, t.First, t.Second)
+	if t.Table == "" {
+		return fmt.Sprintf("Two events about %s each %s: %s", t.Row, t.Change, steps)
+	}
+	return fmt.Sprintf("Two steps each %s, for row %s of %s: %s", t.Change, t.Row, t.Table, steps)
 }
 
 // Find lists the changes that two steps may both have made for one object; Confirm decides. Two steps are about one
-// object if the second names a row, and moves it on from a state in which the first has left it.
+// object if the second moves a row on from a state in which the first has left it. It must name that row: by its id, by a
+// code, or by a value of the row that both steps have, such as the number 100042.
 func Find(steps []Step) []Twice {
 	return slices.Concat(find(steps, inWords), find(steps, inNumbers), findInEvents(steps), findInLateCalls(steps))
 }
@@ -63,10 +76,18 @@ func Find(steps []Step) []Twice {
 func Confirm(candidates []Twice, generated delta.Generated) (found []Twice) {
 	isData := func(place string) bool { return !generated.At(place) }
 	for _, t := range candidates {
-		isKnown := slices.ContainsFunc(found, func(known Twice) bool { return known.Name() == t.Name() })
-		if !isKnown && !slices.ContainsFunc(t.differing, isData) && !slices.ContainsFunc(t.numbers, generated.At) {
-			found = append(found, t)
+		isKnown := slices.ContainsFunc(found, func(known Twice) bool { return known.In([]string{t.Name()}) })
+		if isKnown || slices.ContainsFunc(t.differing, isData) || slices.ContainsFunc(t.numbers, generated.At) {
+			continue
 		}
+		sameSteps := func(known Twice) bool {
+			return known.Place == t.Place && known.First == t.First && known.Second == t.Second
+		}
+		if at := slices.IndexFunc(found, sameSteps); at >= 0 && t.Table == "" {
+			found[at].Alias = t.Name()
+			continue
+		}
+		found = append(found, t)
 	}
 	return found
 }
@@ -84,14 +105,18 @@ func find(steps []Step, states stateKind) (found []Twice) {
 				continue
 			}
 			object := transition{c, states, states.movedBy(c)}
-			if len(object.moved) == 0 || !names(step.Request, c) {
+			if len(object.moved) == 0 {
+				continue
+			}
+			isNamed, values := names(step.Request, c), step.valuesOf(c)
+			if !isNamed && len(values) == 0 {
 				continue
 			}
 			if before := earlier[row]; len(before) > 0 && !object.beginsAfter(before[len(before)-1]) {
 				earlier[row] = nil
 			}
 			for _, first := range earlier[row] {
-				if object.isAnotherStep(first, step) {
+				if (isNamed || first.sharesAny(values, c)) && object.isAnotherStep(first, step) {
 					found = addCommon(found, first, step, object)
 				}
 			}
@@ -108,7 +133,7 @@ func addCommon(found []Twice, first, second Step, object transition) []Twice {
 			differing, alike := w.compare(earlier)
 			t := Twice{
 				Route: second.Route, First: first.Request, Second: second.Request,
-				Table: object.TableName(), Row: idOf(object.Change), Place: w.place, Change: w.text,
+				Table: object.TableName(), Row: idOf(object.Change), Place: w.place, Change: w.text, Types: typesOf(first, second),
 				differing: differing, numbers: object.numbers(),
 			}
 			if alike && !slices.ContainsFunc(found, t.addsNothingTo) {

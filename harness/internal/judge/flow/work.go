@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -21,7 +22,7 @@ func workOf(step Step, object effect.Change) (list []work) {
 		switch table := c.TableName(); {
 		case c.Expires, c.New == nil, c.Table == object.Table && c.Row == object.Row:
 		case c.Leaves():
-			list = append(list, work{place: table, text: "sent the same " + table, values: withoutIdentity(c)})
+			list = append(list, work{place: table, text: sentSame(c), values: withoutIdentity(c)})
 		case c.Old == nil:
 			list = append(list, work{place: table, text: "added the same row to " + table, values: withoutIdentity(c)})
 		default:
@@ -29,6 +30,10 @@ func workOf(step Step, object effect.Change) (list []work) {
 		}
 	}
 	return list
+}
+
+func sentSame(call effect.Change) string {
+	return "sent the same " + cmp.Or(call.MailTitle(), call.TableName())
 }
 
 func amountsOf(c effect.Change) (list []work) {

@@ -49,7 +49,7 @@ func (t traits) kinds() [][]string { return append([][]string{t.selectors}, t.sh
 func nameOperations(all []*Kept) {
 	kept := slices.DeleteFunc(slices.Clone(all), func(k *Kept) bool { return k.sparing != nil })
 	for _, k := range kept {
-		k.Name = withLabel(k.Route, k.did.procedure)
+		k.Name, k.variant = withLabel(k.Route, k.did.procedure), ""
 	}
 	for kind := range kept[0].traits.kinds() {
 		for _, group := range namesakes(kept) {
@@ -64,6 +64,7 @@ func nameOperations(all []*Kept) {
 		for i, k := range group {
 			k.Name += fmt.Sprintf(" (variant %d)", i+1)
 		}
+		nameByTypes(group, kept)
 	}
 	for _, k := range kept {
 		if k.Name == k.Route && len(kept) > 1 { // the name of the route stands for all its operations
@@ -72,10 +73,15 @@ func nameOperations(all []*Kept) {
 	}
 	for _, k := range slices.Backward(all) {
 		if k.sparing != nil {
-			k.Name = k.sparing.Name + " (takes the last)"
+			k.Name, k.variant = k.sparing.Name+takesLast, ""
+			if k.sparing.variant != "" {
+				k.variant = k.sparing.variant + takesLast
+			}
 		}
 	}
 }
+
+const takesLast = " (takes the last)"
 
 // namesakes lists the groups of operations that still share a name.
 func namesakes(kept []*Kept) [][]*Kept {

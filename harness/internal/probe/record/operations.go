@@ -119,6 +119,7 @@ func (k *Kept) standFor(other *Kept) {
 	k.Equal++
 	k.Former = append(k.Former, other.Former...)
 	k.traits = k.traits.sharedWith(other.traits)
+	k.noteOtherFields(other)
 	if other.Route != k.Route || other.did.String() != k.did.String() {
 		k.EqualNames = setOf(append(k.EqualNames, withLabel(other.Route, other.did.String())))
 	}

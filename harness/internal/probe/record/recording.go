@@ -74,7 +74,9 @@ type Kept struct {
 	folded  bool        // it stands for a request that earlier releases have tested apart; see keepFormerName
 	visited [][2]string // the rows of which it has only moved a time to the present, each with its table
 	traits  traits
-	sparing *Kept // the same operation, which leaves enough for a retry; nil for none
+	varying []string // the fields in which the requests differ that it stands for; a set
+	variant string   // its numbered name, if the type of its event has replaced that
+	sparing *Kept    // the same operation, which leaves enough for a retry; nil for none
 
 	at      int // its place among the requests with credentials
 	ordinal int // and among those of its route, from 1
@@ -311,6 +313,9 @@ func (r *recorder) result() Recording {
 	out := r.Recording
 	out.Notes = r.upkeep.notes()
 	for _, k := range slices.Concat(out.Kept, out.Quiet) {
+		if k.variant != "" {
+			k.Former = append(k.Former, k.variant)
+		}
 		k.Senders = r.sendersNear(k)
 		k.Session = r.sessions.of(k.heard, r.changesStores)
 	}

@@ -3,11 +3,13 @@ package record
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 )
@@ -20,13 +22,31 @@ func (r *recorder) noteStep(k *Kept) {
 	if len(k.Changes) == 0 && !isEvent || len(r.Steps) == mostSteps {
 		return
 	}
-	request := strings.TrimSpace(fmt.Sprintf("%s %s %.4000s", k.Method, k.Path, k.Body))
-	step := flow.Step{Route: k.Route, Request: request, Changes: k.Changes}
+	sent := strings.TrimSpace(fmt.Sprintf("%s %s %.4000s", k.Method, k.Path, k.Body))
+	step := flow.Step{Route: k.Route, Request: sent, Changes: k.Changes, Fields: k.plainFields()}
 	if !k.did.onlyReads {
 		step.Type = k.did.String()
 	}
 	r.Steps = append(r.Steps, step)
 }
+
+// plainFields are the short values in the query and the body, without flags.
+func (k *Kept) plainFields() flow.Fields {
+	const mostFields, longest = 200, 80
+	fields := flow.Fields{}
+	for _, f := range k.fields(request.Query, request.Body) {
+		isFlag := f.Syntax == request.JSONLiteral && !strings.ContainsAny(f.Value, "0123456789")
+		if isFlag || f.Syntax == request.File || f.Value == "" || len(f.Value) > longest || len(fields) == mostFields {
+			continue
+		}
+		mayChoose := !slices.Contains(k.data, f.Value) && !ofSession.MatchString(f.Name) && !password.MatchString(f.Key)
+		fields[f.Name] = flow.Field{Value: f.Value, IsWord: mayChoose && selectorValue.MatchString(f.Value) && !generated.MatchString(f.Value)}
+	}
+	return fields
+}
+
+// password matches the fields whose values no name may show.
+var password = regexp.MustCompile(`(?i)pass|pw|secret|token`)
 
 // readLateCalls notes the calls since the latest look, if an event has not shown its work yet. The caller has the turn.
 func (r *recorder) readLateCalls(wait bool) {

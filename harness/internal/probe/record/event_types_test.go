@@ -1,0 +1,41 @@
+package record
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// stored is an event whose service stores its body, and sends a statement that depends on the event.
+func stored(field, word, order, sql string) deed {
+	body := fmt.Sprintf(`{%q: %q, "order": %q}`, field, word, order)
+	return deed{body: body, now: body, sql: []string{"insert into ledger " + sql}}
+}
+
+func TestEventsAreNamedByTheWordInWhichTheyDiffer(t *testing.T) {
+	pending, paid := stored("eventCode", "PENDING", "100042", "a"), stored("eventCode", "PAID", "100042", "b")
+	for _, deeds := range [][]deed{{pending, paid}, {paid, pending}} {
+		former := map[string]string{"POST /a PENDING": "POST /a (variant 1)", "POST /a PAID": "POST /a (variant 2)"}
+		kept := recordDeeds(t, deeds...).Kept
+		for _, k := range kept {
+			if len(kept) != 2 || !slices.Contains(k.Former, former[k.Name]) {
+				t.Errorf("%q, formerly %q", k.Name, k.Former)
+			}
+		}
+	}
+}
+
+func TestAWordThatMayBeDataOrASecretNamesNoOperation(t *testing.T) {
+	for name, deeds := range map[string][]deed{
+		"two objects": {stored("note", "red", "1001", "a"), stored("note", "blue", "1002", "b")},
+		"a password":  {stored("password", "red", "1001", "a"), stored("password", "blue", "1001", "b")},
+		"each operation has several": {
+			stored("note", "red", "1001", "a"), stored("note", "blue", "1001", "b"),
+			stored("note", "green", "1001", "a"), stored("note", "pink", "1001", "b"),
+		},
+	} {
+		if got := namesOf(recordDeeds(t, deeds...).Kept); !slices.Equal(got, []string{"POST /a (variant 1)", "POST /a (variant 2)"}) {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}

@@ -78,3 +78,15 @@ func TestALineThatNeedsATestIsNotOfferedForAcceptanceAgain(t *testing.T) {
 	}
 	wantParts(t, summaryOf(t, test.Stages...), "idemstorm check --accept out")
 }
+
+func TestTheLastLineCountsAllThatIsOpen(t *testing.T) {
+	stage := reviewing("jobs.tries", "visits.n")
+	stage.Open = append(stage.Open, "a job did not run")
+	wantParts(t, summaryOf(t, stage), "2 questions are open, and a check could not finish")
+}
+
+func TestTheHintSaysThatAQuestionWithoutARecommendationNeedsAnAnswer(t *testing.T) {
+	stage := reviewing("jobs.tries", "visits.n")
+	stage.Questions[1].Fixes[1].Recommended = false
+	wantParts(t, summaryOf(t, stage), "Answer the other questions in the target file", "idemstorm check --accept out")
+}

@@ -36,6 +36,7 @@ type Combined struct {
 
 	renamed       map[string]string
 	inOtherShards int
+	pending       []string
 }
 
 // Stage is one part of a Combined.
@@ -46,7 +47,7 @@ func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
 	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
 	c.Routes, c.MayRepeat, c.Declined, c.Guessed = r.Routes, r.MayRepeat, r.Declined, r.Guessed
-	c.renamed, c.inOtherShards = r.Renamed, r.InOtherShards
+	c.renamed, c.inOtherShards, c.pending = r.Renamed, r.InOtherShards, r.Pending
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -58,7 +59,7 @@ func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
 	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
 	r.Routes, r.MayRepeat, r.Declined, r.Guessed = c.Routes, c.MayRepeat, c.Declined, c.Guessed
-	r.Renamed, r.InOtherShards = c.renamed, c.inOtherShards
+	r.Renamed, r.InOtherShards, r.Pending = c.renamed, c.inOtherShards, c.pending
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}

@@ -135,7 +135,7 @@ func (f acceptFlags) write(out io.Writer, dir string) (stages.Rejudged, error) {
 		return test, err
 	}
 	if test.Unread != "" {
-		return test, errors.New(test.Unread + "; test again, or name the file with --target")
+		return test, errors.New(test.Unread + "\nTo write into that file or another one all the same, name it with --target")
 	}
 	for _, a := range test.Judge().New {
 		a.Reason = f.reason

@@ -28,7 +28,7 @@ that of the verdict. It also takes the directory of "explore --out". To write th
 
 The directory of "idemstorm test" is judged with once and not_compared as its target file has them now. So after you
 have answered a question in the file, check gives the new verdict without a new test. With --accept it first writes the
-recommended answers into that file. Otherwise it writes no files.`,
+recommended answers into that file, and then writes the reports again. Otherwise it writes no files.`,
 		Example: `  idemstorm check runs/nightly/duplicate-key-race
   idemstorm check --accept runs/20260114-093000
   idemstorm check runs/20260114-093000 --target idemstorm.yaml`,
@@ -40,7 +40,7 @@ recommended answers into that file. Otherwise it writes no files.`,
 					return exitWith(exitUsage, err)
 				}
 			}
-			results, dirs, err := splitSaved(args, file)
+			results, dirs, err := splitSaved(args, file, accept)
 			if err != nil {
 				return err
 			}
@@ -100,7 +100,7 @@ With --index it writes only an index.html of all runs below a directory, with ve
 			if index != "" {
 				return writeIndex(cmd.OutOrStdout(), index)
 			}
-			results, args, err := splitSaved(args, file)
+			results, args, err := splitSaved(args, file, false)
 			for _, saved := range results {
 				err = errors.Join(err, saved.report())
 			}

@@ -29,7 +29,7 @@ func acceptRecommended(out io.Writer, dirs []string, file string) (string, error
 		return "", err
 	}
 	if test.Unread != "" {
-		return "", errors.New("--accept: " + test.Unread + "; test again, or name the file with --target")
+		return "", errors.New("--accept: " + test.Unread + "\nTo write into that file or another one all the same, name it with --target")
 	}
 	open := openQuestions(test.Result)
 	if len(recommended(open...)) == 0 {
@@ -39,7 +39,8 @@ func acceptRecommended(out io.Writer, dirs []string, file string) (string, error
 }
 
 // splitTests judges the directories that `test` has written, and returns the others. file may name their target file.
-func splitTests(dirs []string, file string) (list []savedResult, others []string, err error) {
+// With brief, printing ends as a test does: with new reports, and without the stages.
+func splitTests(dirs []string, file string, brief bool) (list []savedResult, others []string, err error) {
 	for _, dir := range dirs {
 		if !isTest(dir) {
 			others = append(others, dir)
@@ -53,6 +54,9 @@ func splitTests(dirs []string, file string) (list []savedResult, others []string
 		list = append(list, savedResult{
 			exit: saved.Verdict.Exit, data: saved, report: test.SaveReports,
 			print: func(w io.Writer) error {
+				if brief {
+					return concludeAgain(w, test, dir)
+				}
 				return reports.NewCombined(test.Result).WriteRejudged(w, terminal(), dir, test.Notes)
 			},
 		})
@@ -63,9 +67,18 @@ func splitTests(dirs []string, file string) (list []savedResult, others []string
 	return list, others, nil
 }
 
+// concludeAgain writes the reports of a test whose questions have got answers, and prints its verdict.
+func concludeAgain(w io.Writer, test stages.Rejudged, dir string) error {
+	for _, note := range test.Notes {
+		fmt.Fprintln(w, printable(note))
+	}
+	saving := test.SaveReports()
+	return errors.Join(saving, reports.NewCombined(test.Result).WriteVerdict(w, terminal(), filepath.Join(dir, reports.HTMLFile)))
+}
+
 // splitSaved judges the directories of tests and explorations, and returns the others.
-func splitSaved(dirs []string, file string) (list []savedResult, runs []string, err error) {
-	tests, dirs, err := splitTests(dirs, file)
+func splitSaved(dirs []string, file string, brief bool) (list []savedResult, runs []string, err error) {
+	tests, dirs, err := splitTests(dirs, file, brief)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -73,11 +73,11 @@ func (p prompt) acceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 	if after, _ := os.ReadFile(p.file); bytes.Equal(before, after) {
 		return code, nil
 	}
-	judged, _, err := splitTests([]string{dir}, p.file)
+	judged, _, err := splitTests([]string{dir}, p.file, true)
 	if err != nil {
 		return code, err
 	}
-	return judged[0].exit, errors.Join(judged[0].report(), judged[0].print(p.out))
+	return judged[0].exit, judged[0].print(p.out)
 }
 
 // confirms asks a question whose answer is yes or no.

@@ -93,24 +93,40 @@ type nextStep struct{ Purpose, Command string }
 
 // NextStep is nil if no answer can give the test another verdict.
 func (v Test) NextStep() *nextStep {
-	declares := func(q combined.Question) bool { return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) }
+	if v.Exit != verdict.ExitInconclusive {
+		return nil
+	}
+	anyQuestion := func(is func(combined.Question) bool) bool { return slices.ContainsFunc(v.Questions, is) }
 	decidable := func(q combined.Question) bool {
 		return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended && f.Declares() })
 	}
+	needsChoice := anyQuestion(func(q combined.Question) bool { return len(q.Fixes) > 0 && !Recommends(q) })
+	test, accept := "idemstorm test "+wording.ShellWord(v.Target), "idemstorm check --accept "+wording.ShellWord(v.dir)
 	switch {
-	case v.Exit != verdict.ExitInconclusive:
-	case v.Rejudged && slices.ContainsFunc(v.Questions, Recommends) && !slices.ContainsFunc(v.Questions, decidable):
-		return &nextStep{"With the recommended lines in the target file, test again", "idemstorm test " + wording.ShellWord(v.Target)}
-	case slices.ContainsFunc(v.Questions, Recommends):
-		return &nextStep{"To accept the recommended lines", "idemstorm check --accept " + wording.ShellWord(v.dir)}
-	case len(v.NotRun) == 0 && slices.ContainsFunc(v.Questions, declares):
-		command := "idemstorm check " + wording.ShellWord(v.dir)
-		if slices.ContainsFunc(v.Questions, mayNeedNewTest) {
-			command = "idemstorm test " + wording.ShellWord(v.Target)
-		}
-		return &nextStep{"After you have answered in the target file", command}
+	case v.Rejudged && anyQuestion(Recommends) && !anyQuestion(decidable):
+		return &nextStep{"With the recommended lines in the target file, test again", test}
+	case anyQuestion(Recommends) && needsChoice:
+		return &nextStep{"Answer the other questions in the target file. Then accept the recommended lines", accept}
+	case anyQuestion(Recommends):
+		return &nextStep{"To accept the recommended lines", accept}
+	case needsChoice && len(v.NotRun) == 0 && !anyQuestion(mayNeedNewTest):
+		return &nextStep{"After you have answered in the target file", "idemstorm check " + wording.ShellWord(v.dir)}
+	case needsChoice:
+		return &nextStep{"After you have answered in the target file", test}
+	case len(v.Pending) > 0:
+		return &nextStep{"To test with your answers", test}
 	}
 	return nil
+}
+
+// subjectOf words a place for people: MAIL /any-subject at SMTP becomes the mail "Welcome".
+func (v Test) subjectOf(place string) string {
+	for _, e := range v.Ledger {
+		if rest, found := strings.CutPrefix(place, e.Place); found && e.Title != "" {
+			return "the " + e.Title + rest
+		}
+	}
+	return place
 }
 
 // mayNeedNewTest reports whether a question offers an answer with which saved facts cannot be judged.

@@ -16,12 +16,14 @@ func TestTheNextStepWorksAfterEachOfferedAnswer(t *testing.T) {
 	}
 	saved := offer("once", "not_compared")
 	flow := offer("must_not_repeat", "may_repeat")
+	late := offer("effects_within")
 	for name, c := range map[string]struct {
 		questions []combined.Question
 		want      string
 	}{
 		"saved facts are enough":        {[]combined.Question{saved}, "idemstorm check out"},
 		"one answer needs a new test":   {[]combined.Question{flow}, "idemstorm test shop.yaml"},
+		"each answer needs a new test":  {[]combined.Question{late}, "idemstorm test shop.yaml"},
 		"one question needs a new test": {[]combined.Question{saved, flow}, "idemstorm test shop.yaml"},
 	} {
 		v := Test{Exit: verdict.ExitInconclusive, Questions: c.questions, dir: "out"}

@@ -252,8 +252,10 @@ func (v Test) whatIsOpen() string {
 		return "Idemstorm could not finish a check; test again on an idle machine"
 	case len(asked) == 0:
 		return "a check could not finish"
+	case len(v.Questions) == 1 && v.Questions[0].Kind == verdict.NeedsRun:
+		return "a new test is needed"
 	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
-		return "a question about " + wording.Cut(v.Questions[0].Place, 80) + " is open"
+		return "a question about " + wording.Cut(v.subjectOf(v.Questions[0].Place), 80) + " is open"
 	case len(v.Review()) == 1 && len(v.Review()[0].Changes) > 0:
 		return "a question about " + v.Questions[0].Owner + " is open"
 	case len(v.Review()) == 1 && len(v.Questions) > 1:
@@ -263,7 +265,11 @@ func (v Test) whatIsOpen() string {
 	for _, g := range v.Review() {
 		open -= max(len(g.Changes)-1, 0)
 	}
-	return wording.CountOf(open, "question is open", "questions are open")
+	count := wording.CountOf(open, "question is open", "questions are open")
+	if len(asked) < len(v.Questions) {
+		return count + ", and a check could not finish"
+	}
+	return count
 }
 
 // addFinding joins findings of scenarios that say the same, and of the two parts of a stage. A race and a crash point stay apart.

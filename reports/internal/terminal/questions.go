@@ -63,7 +63,7 @@ func (p *Printer) question(q combined.Question, changes ...string) {
 		q.Text = wording.Sentence(": ", model.StageNames(q.Stages), q.Text)
 	}
 	lines := 4
-	if q.Kind == verdict.Misfit { // nothing else was tested, and the quote from the log comes last
+	if q.Kind == verdict.Misfit || len(q.Fixes) > 0 { // a quote from the log, or the fault and its line, come last
 		lines = 10
 	}
 	p.paragraph(yellow, "? ", wording.Cut(q.Text, lines*p.Width))
@@ -150,7 +150,7 @@ func (s *Screenful) addReview(v model.Test) (left []string) {
 		case v.ByRoute && group.ExplainedBy(v.Findings):
 			left = append(left, group.Subject())
 		case s.fit(write):
-		case v.Exit == verdict.ExitInconclusive && len(group.Changes) > 0: // it may be the only question
+		case v.Exit == verdict.ExitInconclusive && len(group.Fixes) > 0: // the test cannot pass without its answer
 			s.force(write)
 		case group.Place != "":
 			left = append(left, group.Subject())

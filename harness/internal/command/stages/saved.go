@@ -58,6 +58,7 @@ func rejudge(dir string, saved combined.Saved, f targetFile) Rejudged {
 	r := Rejudged{Result: saved.Result, Notes: f.notes(), Unread: f.missing, dir: dir, saved: saved}
 	r.Target, r.Stages = f.File, slices.Clone(saved.Stages)
 	r.MayRepeat, r.Declined = f.Now.MayRepeat, f.Now.Untested
+	r.Pending = f.edits.pending()
 	for i := range r.Stages {
 		s, answers := &r.Stages[i], f.Answers
 		if s.NotRun != "" {
@@ -90,7 +91,7 @@ func (r Rejudged) folderOf(s combined.Stage) string {
 // Saved is the content of test.json with the new verdict. Its stages stay as they ran.
 func (r Rejudged) Saved() combined.Saved {
 	saved := r.saved
-	saved.Verdict = r.Judge()
+	saved.Verdict, saved.Pending = r.Judge(), r.Pending
 	return saved
 }
 

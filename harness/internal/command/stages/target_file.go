@@ -62,15 +62,24 @@ func readSource(file string, without verdict.Fix) (s combined.Source, err error)
 	takeContractRow(rest, without)
 	takeHarms(rest)
 	mayLoseAt := takeMayBeLost(rest)
-	text, err := json.Marshal(rest)
-	if err != nil {
+	s = combined.Source{
+		Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt,
+		MayRepeat: declared.MayRepeat, Untested: declared.Untested, Fields: map[string]string{},
+	}
+	if s.Rest, err = digestOf(rest); err != nil {
 		return s, fmt.Errorf("%s: %w", file, err)
 	}
-	sum := sha256.Sum256(text) // only its beginning is kept, so that it confirms no guess of a secret
-	return combined.Source{
-		Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3]),
-		MayRepeat: declared.MayRepeat, Untested: declared.Untested,
-	}, nil
+	for field, value := range rest {
+		s.Fields[field], _ = digestOf(value) // it is a part of rest
+	}
+	return s, nil
+}
+
+// digestOf keeps only the beginning of a hash, so that it confirms no guess of a secret.
+func digestOf(value any) (string, error) {
+	text, err := json.Marshal(value)
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:3]), err
 }
 
 // takeContractRow removes the row of a fix from the contract of a target file.
@@ -139,6 +148,8 @@ func takeMayBeLost(file map[string]any) (services []string) {
 type targetFile struct {
 	probe.Answers
 	missing string // why it was not read, if it was looked for
+	differs bool   // it was not read, because it may describe another service now
+	edits   edits
 }
 
 // asRun has the answers with which a test has run.
@@ -147,23 +158,26 @@ func asRun(saved combined.Saved) targetFile {
 }
 
 // findTargetFile reads the target file of a saved test. Without a name, it looks where the file was: from the folder of
-// the test, and from the working directory. A file there may be another service's, so it must have the same other fields.
+// the test, and from the working directory. A file there may be another service's, so it may differ
+// only in fields that the questions of the test have offered.
 func findTargetFile(dir, file string, saved combined.Saved) (f targetFile, err error) {
 	if f = asRun(saved); file != "" {
 		f.File = file
 		f.Now, f.Tried, err = readSince(saved, file)
+		f.edits = editsSince(saved, f.Now, file)
 		return f, err
 	}
 	f.missing = f.File + " was not found"
 	for _, path := range []string{filepath.Join(dir, filepath.FromSlash(f.Then.FromFolder)), f.File} {
-		switch now, tried, err := readSince(saved, path); {
+		now, tried, err := readSince(saved, path)
+		switch edits := editsSince(saved, now, path); {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
 			f.missing = err.Error()
-		case now.Rest != f.Then.Rest:
-			f.missing = path + " has changed in more than once and not_compared, which only a new test can judge"
+		case now.Rest != f.Then.Rest && !edits.areAnswers():
+			f.missing, f.differs = fmt.Sprintf("%s has changed%s. That needs a new test: %s", path, edits.where(), probe.TestCommand(path)), true
 		default:
-			f.Now, f.Tried, f.File, f.missing = now, tried, path, ""
+			f.Now, f.Tried, f.File, f.missing, f.differs, f.edits = now, tried, path, "", false, edits
 			return f, nil
 		}
 	}
@@ -171,6 +185,9 @@ func findTargetFile(dir, file string, saved combined.Saved) (f targetFile, err e
 }
 
 func (f targetFile) notes() (notes []string) {
+	if f.differs {
+		return []string{"Judged as the test ran: " + f.missing}
+	}
 	if f.missing != "" {
 		return []string{"Judged as the test ran: " + f.missing + ". To take once and not_compared from a file, add --target FILE."}
 	}
@@ -178,7 +195,7 @@ func (f targetFile) notes() (notes []string) {
 		notes = append(notes, fmt.Sprintf("Judged as %s says now: %s.", f.File, strings.Join(f.Differences(), ", ")))
 	}
 	if f.Now.Rest != f.Then.Rest {
-		notes = append(notes, fmt.Sprintf("The other changes of %s need a new test: %s", f.File, probe.TestCommand(f.File)))
+		notes = append(notes, "Judged as the test ran, without "+f.edits.String()+". That needs a new test: "+probe.TestCommand(f.File))
 	}
 	return notes
 }

@@ -35,6 +35,8 @@ type Source struct {
 	MayRepeat   []string `json:"may_repeat,omitempty"`
 	Untested    []string `json:"untested,omitempty"`
 	Rest        string   `json:"rest,omitempty"` // a digest of its other fields
+
+	Fields map[string]string `json:"fields,omitempty"` // a digest of each of those fields
 }
 
 // Save writes test.json into a folder that exists, completely or not at all.

@@ -57,6 +57,7 @@ func (r Result) Judge() Verdict {
 		judge = r.judgeRoutes
 	}
 	v := judge()
+	v.awaitTest(r.Pending)
 	v.New, v.Gone = r.newHarms(v.Findings), r.goneHarms(v.Findings)
 	return v
 }

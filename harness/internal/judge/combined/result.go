@@ -38,6 +38,8 @@ type Result struct {
 	InOtherShards int               `json:"in_other_shards,omitempty"` // routes that those test. Then this shard may pass without a route
 
 	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema or settings, on which a failure may rest
+
+	Pending []string `json:"pending,omitempty"` // fields of the target file that have got an answer since, which only a new test can judge
 }
 
 // Depth says how much a test does.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
@@ -32,7 +33,7 @@ func Declare(file string, fixes ...verdict.Fix) error {
 	return save(file, text)
 }
 
-// Declares reports whether a target file has a line whose value is a map.
+// Declares reports whether a target file has a line, perhaps among further entries of its map or its list.
 func Declares(file string, fix verdict.Fix) bool {
 	data, err := specfile.Read(file)
 	var has, line map[string]any
@@ -40,6 +41,12 @@ func Declares(file string, fix verdict.Fix) bool {
 }
 
 func contains(has, part any) bool {
+	if elements, isList := part.([]any); isList && len(elements) > 0 {
+		all, _ := has.([]any)
+		return !slices.ContainsFunc(elements, func(wanted any) bool {
+			return !slices.ContainsFunc(all, func(element any) bool { return reflect.DeepEqual(element, wanted) })
+		})
+	}
 	entries, isMap := part.(map[string]any)
 	all, _ := has.(map[string]any)
 	for key, entry := range entries {

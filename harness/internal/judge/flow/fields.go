@@ -92,3 +92,13 @@ func (s Step) sharesAny(values []string, row effect.Change) bool {
 	sent := s.values()
 	return slices.ContainsFunc(values, func(value string) bool { return sent[value] }) || len(values) > 0 && slices.ContainsFunc(s.Changes, creates)
 }
+
+// UpdateOneRow reports whether two steps update the same row, and both have a value of that row.
+func UpdateOneRow(a, b Step) bool {
+	return slices.ContainsFunc(b.Changes, func(c effect.Change) bool {
+		same := func(other effect.Change) bool {
+			return other.Old != nil && other.Table == c.Table && other.Row == c.Row
+		}
+		return c.Old != nil && slices.ContainsFunc(a.Changes, same) && a.sharesAny(b.valuesOf(c), c)
+	})
+}

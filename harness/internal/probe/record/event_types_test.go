@@ -39,3 +39,19 @@ func TestAWordThatMayBeDataOrASecretNamesNoOperation(t *testing.T) {
 		}
 	}
 }
+
+func TestATypeReplacesTheWorkInANameOnlyIfTheEventsShareARow(t *testing.T) {
+	for number, want := range map[string][]string{
+		"100042": {"POST /a HELD", "POST /a FREED"}, "7": {"POST /a (lowers ledger.n)", "POST /a (raises ledger.n)"},
+	} {
+		row := func(state string, n int) string {
+			return fmt.Sprintf(`{"number": %q, "state": %q, "n": %d}`, number, state, n)
+		}
+		held, freed := stored("eventCode", "HELD", "100042", "a"), stored("eventCode", "FREED", "100042", "a")
+		held.old, held.now, freed.old, freed.now = row("new", 55), row("HELD", 50), row("HELD", 50), row("FREED", 55)
+		kept := recordDeeds(t, held, freed).Kept
+		if !slices.Equal(namesOf(kept), want) || !slices.Contains(append(kept[0].Former, kept[0].Name), "POST /a (lowers ledger.n)") {
+			t.Errorf("%s: %q, formerly %q", number, namesOf(kept), kept[0].Former)
+		}
+	}
+}

@@ -44,15 +44,22 @@ func (t traits) sharedWith(other traits) traits {
 
 func (t traits) kinds() [][]string { return append([][]string{t.selectors}, t.shared...) }
 
+// firstKindOfWork is the first of the kinds that describes what a request does, and not what it says.
+const firstKindOfWork = 4
+
 // nameOperations names the kept requests of a route. A procedure is always in the name, and another trait only if
 // operations would share a name without it.
 func nameOperations(all []*Kept) {
 	kept := slices.DeleteFunc(slices.Clone(all), func(k *Kept) bool { return k.sparing != nil })
 	for _, k := range kept {
-		k.Name, k.variant = withLabel(k.Route, k.did.procedure), ""
+		k.Name, k.untyped = withLabel(k.Route, k.did.procedure), ""
 	}
+	var alike []namesake
 	for kind := range kept[0].traits.kinds() {
 		for _, group := range namesakes(kept) {
+			if kind == firstKindOfWork {
+				alike = append(alike, namesake{group[0].Name, group})
+			}
 			addTrait(group, kind)
 		}
 	}
@@ -64,18 +71,20 @@ func nameOperations(all []*Kept) {
 		for i, k := range group {
 			k.Name += fmt.Sprintf(" (variant %d)", i+1)
 		}
-		nameByTypes(group, kept)
 	}
 	for _, k := range kept {
 		if k.Name == k.Route && len(kept) > 1 { // the name of the route stands for all its operations
 			k.Name += " (plain)"
 		}
 	}
+	for _, group := range alike {
+		group.nameByTypes(kept)
+	}
 	for _, k := range slices.Backward(all) {
 		if k.sparing != nil {
-			k.Name, k.variant = k.sparing.Name+takesLast, ""
-			if k.sparing.variant != "" {
-				k.variant = k.sparing.variant + takesLast
+			k.Name, k.untyped = k.sparing.Name+takesLast, ""
+			if k.sparing.untyped != "" {
+				k.untyped = k.sparing.untyped + takesLast
 			}
 		}
 	}

@@ -75,7 +75,7 @@ type Kept struct {
 	visited [][2]string // the rows of which it has only moved a time to the present, each with its table
 	traits  traits
 	varying []string // the fields in which the requests differ that it stands for; a set
-	variant string   // its numbered name, if the type of its event has replaced that
+	untyped string   // its name by its work, if the type of its event has replaced that
 	sparing *Kept    // the same operation, which leaves enough for a retry; nil for none
 
 	at      int // its place among the requests with credentials
@@ -313,8 +313,8 @@ func (r *recorder) result() Recording {
 	out := r.Recording
 	out.Notes = r.upkeep.notes()
 	for _, k := range slices.Concat(out.Kept, out.Quiet) {
-		if k.variant != "" {
-			k.Former = append(k.Former, k.variant)
+		if k.untyped != "" {
+			k.Former = append(k.Former, k.untyped)
 		}
 		k.Senders = r.sendersNear(k)
 		k.Session = r.sessions.of(k.heard, r.changesStores)

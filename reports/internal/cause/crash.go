@@ -159,7 +159,7 @@ func (p crashed) explain() (conclusion, advice string) {
 	worst := p.Outcome.Violated[0]
 	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
 	again := worst.Invariant == "at-most-once" && p.Tries > 1
-	seemsDone := succeeded(p.Final) || p.Final == "refused" // as a completed key may be
+	seemsDone := succeeded(p.Final) || slices.Contains([]string{"refused", "rejected", "failed"}, p.Final) // as a completed key may be
 	inCallee := func(a *access) bool { return a.Sender != "" && showsRowsOf(worst, a.object) }
 	marks := func(a *access) bool { return a.verb != "DEL" && a.verb != "UNLINK" } // a removed key marks nothing as done
 	takesKey := func(a *access) bool { return a.claims || strings.Contains(strings.ToUpper(a.SQL), "ON CONFLICT") }

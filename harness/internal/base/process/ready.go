@@ -80,6 +80,19 @@ func LastError(lines []string) int {
 	return -1
 }
 
+// frameLine matches a frame of a stack trace.
+var frameLine = regexp.MustCompile(`(?m)^\s+(at .*:\d|from \S+:\d|File ".*", line \d|/\S+:\d)|^#\d+ /|^\S+\.rb:\d+:in `)
+
+// Crash is the last error of a text that has a stack trace; "" for none.
+func Crash(text string) string {
+	lines := Tail(text, longestTrace)
+	at := LastError(lines)
+	if at < 0 || !slices.ContainsFunc(lines, frameLine.MatchString) {
+		return ""
+	}
+	return strings.TrimSpace(lines[at])
+}
+
 // LastLines are the last lines of a log file that are not empty. If an error stands before a long trace, they begin with the error.
 func LastLines(path string, n int) ([]string, error) {
 	file, err := os.Open(path)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -25,8 +26,11 @@ type LogMark struct {
 type LogMarks []LogMark
 
 // MarkLogs notes where the logs of the servers end now.
-func MarkLogs(bed *testbed.Testbed) (marks LogMarks) {
-	for _, replica := range bed.Replicas {
+func MarkLogs(bed *testbed.Testbed) LogMarks { return MarkLogsOf(bed.Replicas) }
+
+// MarkLogsOf notes where the logs of some processes end now.
+func MarkLogsOf(processes []*target.Replica) (marks LogMarks) {
+	for _, replica := range processes {
 		if info, err := os.Stat(replica.Log()); err == nil {
 			marks = append(marks, LogMark{replica.Log(), info.Size()})
 		}

@@ -31,10 +31,13 @@ type Proposal struct {
 func (c *targetCheck) showEffects(ctx context.Context) error {
 	o := c.ops.Observe(ctx, c.started)
 	defer o.Close()
-	logs := service.MarkLogs(c.Bed)
+	logs, jobLogs := service.MarkLogs(c.Bed), c.markJobLogs()
 	learner := controls.New(c.ops)
 	learner.Thorough, learner.MayBeIdle, learner.MayDecide = true, c.idle != nil, c.mayDecide
 	learner.Learn(ctx, c.notingRefusals(controls.WithClient(c.Client)), controls.Further(c.ops, c.Target, !c.requiresKey)...)
+	if !c.failed {
+		c.askAboutCrashedJob(ctx, jobLogs, o.Facts().Declared.UndeclaredCalls)
+	}
 	if c.failed {
 		return nil
 	}

@@ -149,7 +149,7 @@ func (c *targetCheck) react(ctx context.Context, unreadable bool) reaction {
 		inventor.MakeUnreadable(unreadable)
 		defer inventor.MakeUnreadable(false)
 	}
-	marks := service.MarkLogs(c.Bed)
+	marks := service.MarkLogsOf(slices.Concat(c.Bed.Replicas, c.Bed.Companions))
 	asking, cancel := context.WithTimeout(ctx, reactsWithin)
 	defer cancel()
 	r.status, _, _ = request.Send(asking)

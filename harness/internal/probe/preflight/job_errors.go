@@ -1,0 +1,90 @@
+package preflight
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// jobError is how untested names the question about a job that crashes.
+const jobError = "job-error"
+
+// markJobLogs notes where the logs end of the processes that may run a job.
+func (c *targetCheck) markJobLogs() service.LogMarks {
+	if len(c.Bed.Companions) == 0 && c.ops.Waits().Effects > 0 {
+		return service.MarkLogs(c.Bed)
+	}
+	return service.MarkLogsOf(c.Bed.Companions)
+}
+
+// askAboutCrashedJob keeps a service from passing whose job crashes after a plain request, since the rest of that job
+// is never tested. It sends one more request only if the controls, which began at some marks, have left a stack trace.
+// The check ends if an answer of the test may be the reason.
+func (c *targetCheck) askAboutCrashedJob(ctx context.Context, since service.LogMarks, invented []string) {
+	if !target.Has(c.Target, target.AllDuties) || slices.Contains(c.Target.Untested, jobError) || process.Crash(since.Text()) == "" {
+		return
+	}
+	logs := c.markJobLogs()
+	plain := controls.Fresh(controls.WithClient(c.Client), 0)
+	plain.Purpose = operation.Experiment
+	ended, err := c.ops.Run(ctx, plain)
+	crash := process.Crash(logs.Text())
+	if err != nil || !ended.Executed || crash == "" { // the caller asks ctx
+		return
+	}
+	q, mayBeOurs := aboutCrashedJob(c.Target, crash, ended.Window.Changes, invented)
+	note := CheckNote{Unjudged, q.String()}
+	if mayBeOurs {
+		note.Kind = Fails
+	}
+	c.ask(note, q)
+}
+
+// missedMember finds the member that an error names, in Python, Node and Ruby.
+var missedMember = regexp.MustCompile(`(?:KeyError(?:: |\()|reading |key not found: :?)['"]?(\w+)`)
+
+// aboutCrashedJob offers an answer for the last call whose answer the test has invented.
+func aboutCrashedJob(t target.Target, crash string, changes []effect.Change, invented []string) (q result.Question, mayBeOurs bool) {
+	q.Kind = result.Unfinished
+	q.Text = fmt.Sprintf("The job of a plain %s raises an error, so the rest of its work is not tested: %.200s.",
+		t.Words().Request, strings.TrimSuffix(t.Redactor().Text(crash), "."))
+	for _, change := range slices.Backward(changes) {
+		if !slices.Contains(invented, change.Table) {
+			continue
+		}
+		request, host, _ := strings.Cut(change.Table, " at ")
+		member := "id"
+		if found := missedMember.FindStringSubmatch(crash); found != nil {
+			member = found[1]
+		}
+		q.Text += " Before that, the test answered " + change.Table + " with {}."
+		q.Fixes = []result.Fix{{
+			If: "the job needs more of that answer", Field: "calls", Recommended: true,
+			Value: fmt.Sprintf("{%q: {answers: [%s]}}", host, answersFor(request, member)),
+		}}
+		break
+	}
+	mayBeOurs = len(q.Fixes) > 0
+	q.Fixes = append(q.Fixes, result.Fix{If: "the job does all its work in spite of it", Field: result.FieldUntested, Value: jobError, List: true})
+	return q, mayBeOurs
+}
+
+// answersFor gives the answer to a call a member. A call without a line then gets 404, so what a POST has created can
+// be read too.
+func answersFor(request, member string) string {
+	answers := fmt.Sprintf(`{request: %q, body: '{"%s": "{{unique}}"}'}`, request, member)
+	if path, creates := strings.CutPrefix(request, "POST "); creates && !strings.Contains(path, "{") {
+		answers += fmt.Sprintf(`, {request: "GET %s/{id}", body: '{"%s": "{{id}}"}'}`, strings.TrimSuffix(path, "/"), member)
+	}
+	return answers
+}

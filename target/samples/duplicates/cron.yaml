@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, server.js]}
 companions: [{name: cron, command: [node, server.js, send-receipts], every: 200ms}]
 schema: {file: schema.sql}

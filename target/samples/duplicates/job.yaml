@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, server.js], env: {JOB_EVERY_MS: 200}}
 schema: {file: schema.sql}
 key: {in: none}

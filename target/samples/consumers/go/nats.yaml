@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [./consumer]}   # go build .
 schema: {file: ../schema.sql}
 stores: {NATS_URL: nats}

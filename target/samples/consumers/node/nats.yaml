@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, on_nats.js]}
 schema: {file: ../schema.sql}
 stores: {NATS_URL: nats}

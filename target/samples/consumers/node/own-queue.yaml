@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, route.js]}
 companions:
   - {name: worker, command: [node, on_rabbitmq.js], replicas: 2}

@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, on_rabbitmq.js]}
 schema: {file: ../schema.sql}
 stores: {AMQP_URL: rabbitmq}

@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, on_sqs.js]}
 schema: {file: ../schema.sql}
 stores: {AWS_ENDPOINT_URL_SQS: sqs}

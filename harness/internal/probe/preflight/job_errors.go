@@ -63,15 +63,8 @@ func aboutCrashedJob(t target.Target, crash string, changes []effect.Change, inv
 			continue
 		}
 		request, host, _ := strings.Cut(change.Table, " at ")
-		member := "id"
-		if found := missedMember.FindStringSubmatch(crash); found != nil {
-			member = found[1]
-		}
 		q.Text += " Before that, the test answered " + change.Table + " with {}."
-		q.Fixes = []result.Fix{{
-			If: "the job needs more of that answer", Field: "calls", Recommended: true,
-			Value: fmt.Sprintf("{%q: {answers: [%s]}}", host, answersFor(request, member)),
-		}}
+		q.Fixes = []result.Fix{answerFor(request, host, crash)}
 		break
 	}
 	mayBeOurs = len(q.Fixes) > 0
@@ -79,12 +72,21 @@ func aboutCrashedJob(t target.Target, crash string, changes []effect.Change, inv
 	return q, mayBeOurs
 }
 
-// answersFor gives the answer to a call a member. A call without a line then gets 404, so what a POST has created can
-// be read too.
-func answersFor(request, member string) string {
-	answers := fmt.Sprintf(`{request: %q, body: '{"%s": "{{unique}}"}'}`, request, member)
-	if path, creates := strings.CutPrefix(request, "POST "); creates && !strings.Contains(path, "{") {
-		answers += fmt.Sprintf(`, {request: "GET %s/{id}", body: '{"%s": "{{id}}"}'}`, strings.TrimSuffix(path, "/"), member)
+// answerFor gives the answer to a call the member that an error names. A POST whose id the job needs has created
+// something. That can be read too, since a call without a line would now get 404.
+func answerFor(request, host, crash string) result.Fix {
+	fix := result.Fix{If: "the job needs more of that answer", Field: "calls", Recommended: true}
+	member, named := "id", missedMember.FindStringSubmatch(crash)
+	if named != nil {
+		member = named[1]
 	}
-	return answers
+	answers, once := fmt.Sprintf(`{request: %q, body: '{"%s": "{{unique}}"}'}`, request, member), ""
+	if path, isPost := strings.CutPrefix(request, "POST "); isPost && !strings.Contains(path, "{") {
+		answers += fmt.Sprintf(`, {request: "GET %s/{id}", body: '{"%s": "{{id}}"}'}`, strings.TrimSuffix(path, "/"), member)
+		if named != nil && member == "id" {
+			fix.If, once = "that call creates something, whose id the job needs", fmt.Sprintf(", once: [%q]", request)
+		}
+	}
+	fix.Value = fmt.Sprintf("{%q: {answers: [%s]%s}}", host, answers, once)
+	return fix
 }

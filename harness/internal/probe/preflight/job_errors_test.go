@@ -27,6 +27,9 @@ func TestACrashedJobGetsItsErrorAndTheMissingAnswer(t *testing.T) {
 			t.Errorf("with a declared answer: %s", q)
 		}
 	}
+	if line := answerFor("POST /clusters", "cloud.example", "KeyError: 'id'").Line(); !strings.HasSuffix(line, `once: ["POST /clusters"]}}`) {
+		t.Errorf("a call that creates something is not counted: %s", line)
+	}
 	if got := process.Crash("warning: error: the cache is cold\ndone\n"); got != "" {
 		t.Errorf("a line without a trace is a crash: %s", got)
 	}

@@ -221,7 +221,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	}
 	p := newPrompt(cmd.OutOrStdout(), f.file)
 	if hasUser() {
-		o.Confirm = p.confirms
+		o.Confirm, o.Password = p.confirms, p.password
 		o.Answer = func(ctx context.Context, questions []verdict.Question) (target.Target, error) {
 			p.asked = append(p.asked, questions...)
 			if err := cmp.Or(p.review(ctx, questions), f.loadLocal()); err != nil {

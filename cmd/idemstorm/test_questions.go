@@ -86,6 +86,29 @@ func (p prompt) confirms(ctx context.Context, question string) bool {
 	return strings.EqualFold(key, "y")
 }
 
+// password reads a line without showing it. It is empty after Ctrl-C.
+func (p prompt) password(ctx context.Context, question string) string {
+	fd := int(p.tty.Fd())
+	state, err := term.GetState(fd)
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = term.Restore(fd, state) }() // the terminal may be gone
+	fmt.Fprint(p.out, printable(question))
+	defer fmt.Fprintln(p.out)
+	typed := make(chan []byte, 1)
+	go func() {
+		line, _ := term.ReadPassword(fd) // the copy then names the variable
+		typed <- line
+	}()
+	select {
+	case line := <-typed:
+		return string(line)
+	case <-ctx.Done():
+		return ""
+	}
+}
+
 // openQuestions asks about each route without a key by itself, since a log-in may repeat and a checkout must not.
 func openQuestions(r combined.Result) (open []verdict.Question) {
 	const repeating verdict.QuestionKind = "repeating"

@@ -29,6 +29,8 @@ var sources = []source{condaSource, aptSource, brewSource}
 type User struct {
 	Tell    func(line string)
 	Confirm func(ctx context.Context, question string) bool // before anything outside the cache changes
+
+	Password func(ctx context.Context, question string) string // of the user's own server; "" if none was typed
 }
 
 func (u User) tell(format string, args ...any) {

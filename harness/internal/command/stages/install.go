@@ -11,7 +11,7 @@ import (
 
 // installServers gets the missing servers before a round, where the user can be asked and no time of the test runs.
 func (t *Test) installServers(ctx context.Context) error {
-	user := install.User{Tell: t.o.Tell, Confirm: t.o.Confirm}
+	user := install.User{Tell: t.o.Tell, Confirm: t.o.Confirm, Password: t.o.Password}
 	if _, err := testbed.InstallServers(ctx, user, testbed.Options{Target: t.o.Target, Postgres: t.postgres}); err != nil {
 		return install.As(testbed.ErrUnreachable, err)
 	}

@@ -68,6 +68,8 @@ type Options struct {
 
 	// Confirm asks the user before a missing server is installed outside the cache.
 	Confirm func(ctx context.Context, question string) bool
+	// Password asks the user for that of a database which is to be copied.
+	Password func(ctx context.Context, question string) string
 
 	// Answer lets the user answer those questions instead. It returns the target as its file is then, and the test begins again.
 	Answer func(context.Context, []verdict.Question) (target.Target, error)

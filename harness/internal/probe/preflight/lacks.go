@@ -37,22 +37,19 @@ func Lacks(t target.Target) (repairs []Repair, _ error) {
 	return repairs, nil
 }
 
-// devPassword is the variable for the password that the service has sent. Those of --data have other names.
-const devPassword = "IDEMSTORM_DEV_PASSWORD"
-
 // copyDatabase is the repair for the database that data: dev has not found in the settings.
 func copyDatabase(u url.URL) Repair {
 	password, _ := u.User.Password()
 	entry := u.String()
 	if password != "" {
 		u.User = url.User(u.User.Username())
-		entry = strings.Replace(u.String(), "@", ":${"+devPassword+"}@", 1)
+		entry = strings.Replace(u.String(), "@", ":${"+userdata.PasswordVariable+"}@", 1)
 	}
 	setPassword := func(_, text string) (string, bool) {
 		if password == "" {
 			return text, true
 		}
-		err := os.Setenv(devPassword, strings.TrimPrefix(url.UserPassword("", password).String(), ":"))
+		err := os.Setenv(userdata.PasswordVariable, strings.TrimPrefix(url.UserPassword("", password).String(), ":"))
 		return text, err == nil
 	}
 	fix := verdict.Fix{Field: "data", Value: strconv.Quote(entry), List: true}

@@ -45,7 +45,9 @@ type Copies struct {
 	dumps      map[string]store.Origin // by path
 	versions   map[string]install.Version
 	fitted     map[wish]Server
-	recordedOn map[string]Servers // by the folder of the service
+	recordedOn map[string]Servers                                // by the folder of the service
+	ask        func(ctx context.Context, question string) string // for a password; may be nil
+	hasAsked   bool
 }
 
 // NewCopies has read nothing yet.
@@ -88,7 +90,7 @@ func (c *Copies) Of(ctx context.Context, s Source, to Server) (Copy, error) {
 	defer cancel()
 	copied, err := s.read(ctx, to)
 	if err != nil {
-		return Copy{}, cmp.Or(ctx.Err(), err)
+		return Copy{}, cmp.Or(ctx.Err(), s.namingVariable(err))
 	}
 	c.read[s.key()] = copied
 	if copied.Lacks != "" {

@@ -36,6 +36,9 @@ func (c *Copies) Servers(ctx context.Context, user install.User, t target.Target
 	if t.Running() || t.PathArgument() == "" {
 		return nil, nil
 	}
+	if err := c.askForPassword(ctx, user, t); err != nil {
+		return nil, err
+	}
 	sources, _, _ := c.Sources(ctx, t) // the copy reports the error
 	end, err := c.takeTurn(ctx)
 	if err != nil {

@@ -37,6 +37,8 @@ type Source struct {
 	isSpare bool // only the Compose file has it, and no setting of the service
 	isWhole bool // one URL has its user, password and database
 	origin  store.Origin
+
+	lacksPassword bool // PasswordVariable would be taken
 }
 
 // SeemsUnused reports whether the error of its copy says that a source does not run, which no setting names either.
@@ -100,6 +102,9 @@ func (s Source) forService(t target.Target) Source {
 	password, _ := settings.PasswordOf(s.Driver.Title, login.Addr, login.User)
 	if password != "" && login.Password == "" && slices.Contains(t.Data, Dev) {
 		s.origin.URL.User = url.UserPassword(login.User, password)
+	}
+	if slices.Contains(t.Data, Dev) {
+		s = s.withOwnPassword()
 	}
 	for _, own := range settings.OwnStores(t) {
 		if own.Driver.Name == s.Driver.Name {

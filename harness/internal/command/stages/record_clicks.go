@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // This file gets a recording from the clicks of a person. They click once, and each further recording plays those.
@@ -65,6 +66,17 @@ func (t *Test) prepareForPerson(ctx context.Context) error {
 		return t.playerOf(person.Clicks())
 	}
 	return nil
+}
+
+// putOffAtOwnLogin spares a person the clicks on an empty database, if the service shows its own only at the first of
+// them. A script cannot click again, so its clicks are played on the copy afterwards.
+func (t *Test) putOffAtOwnLogin(of target.Target, person *record.Person) (stop func()) {
+	return watchLacks(of, func() {
+		own, _ := userdata.LoginsOf(of).Instead() // the set-up reports the error
+		if own.Addr != "" && t.o.Answer != nil {
+			person.PutOff("The service has now shown its database. Wait until the test has copied it, and then begin again.")
+		}
+	})
 }
 
 func (t *Test) prepareForPlayer(context.Context) error {

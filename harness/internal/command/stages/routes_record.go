@@ -197,7 +197,8 @@ func (t *Test) forSource(ctx context.Context, from record.Source, of target.Targ
 func (t *Test) withRecording(
 	ctx context.Context, from record.Source, of target.Target, path string, open *openRecordings, run recordFunc,
 ) (err error) {
-	if _, isPerson := from.(*record.Person); isPerson {
+	if person, isPerson := from.(*record.Person); isPerson {
+		defer t.putOffAtOwnLogin(of, person)()
 		t.offTheClock(func() { err = t.withPrivateLogs(ctx, of, path, run) })
 		return err
 	}

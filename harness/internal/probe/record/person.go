@@ -25,16 +25,35 @@ type Person struct {
 	File     string // takes the clicks
 	Again    string // the command that tests those
 
+	typed chan error // gets the next line; one reader serves all turns
+
 	mu         sync.Mutex // guards the following
 	transcript *transcript
 	crowded    bool
 	upgraded   bool
 	hasRoute   bool
 	told       map[string]bool
+	cancel     func() // ends the turn; nil between turns
+	isPutOff   bool
 }
 
-// WasAsked is false until the service has started for them.
-func (p *Person) WasAsked() bool { return p.transcript != nil }
+// WasAsked is false until the service has started for them, and after PutOff.
+func (p *Person) WasAsked() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.transcript != nil && !p.isPutOff
+}
+
+// PutOff ends a turn in which no click has worked yet, and says why. The person gets another turn.
+func (p *Person) PutOff(why string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.cancel != nil && !p.hasRoute && !p.isPutOff {
+		p.isPutOff = true
+		p.Tell(why)
+		p.cancel()
+	}
+}
 
 // Clicks are those so far.
 func (p *Person) Clicks() Clicks {
@@ -66,7 +85,9 @@ func (p *Person) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc
 
 // relay writes down what passes.
 func (p *Person) relay(port int, begin beginFunc) *relay {
-	p.transcript, p.told = newTranscript(port, time.Now()), map[string]bool{}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.transcript, p.told, p.isPutOff = newTranscript(port, time.Now()), map[string]bool{}, false
 	r := newRelay(func(ctx context.Context, req Request) func(answer) {
 		sent := time.Now()
 		req.click = &click{passes: !req.writes() && !req.asksForPage()}
@@ -148,22 +169,34 @@ func (p *Person) save() (saved bool) {
 
 // awaitEnter also takes the end of the input, if there is something to test by then.
 func (p *Person) awaitEnter(ctx context.Context) error {
-	typed := make(chan error, 1)
-	go func() { typed <- skipLine(p.Keyboard) }() // without a line, it ends with the process
+	turn, cancel := context.WithCancel(ctx)
+	defer cancel()
+	p.setCancel(cancel)
+	defer p.setCancel(nil)
+	if p.typed == nil {
+		p.typed = make(chan error, 1)
+		go func() { p.typed <- skipLine(p.Keyboard) }() // without a line, it ends with the process
+	}
 	tooLong := time.After(mostListening)
 	for {
 		select {
-		case err := <-typed:
+		case err := <-p.typed:
 			if err == nil || len(p.Clicks().Requests) > 0 {
 				return nil
 			}
 			p.Tell("The input is closed, so Enter cannot come. End with Ctrl-C, and then run: " + p.Again)
 		case <-tooLong:
 			return errors.New("--listen: nobody has pressed Enter for four hours")
-		case <-ctx.Done():
+		case <-turn.Done():
 			return ctx.Err()
 		}
 	}
+}
+
+func (p *Person) setCancel(cancel func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.cancel = cancel
 }
 
 // skipLine reads no further, since later lines may answer questions.
@@ -190,7 +223,7 @@ func (p *Person) complete(r *Recording) {
 	if p.upgraded {
 		r.Notes = append(r.Notes, "What was sent through a WebSocket is not tested.")
 	}
-	if p.save() {
+	if !p.isPutOff && p.save() {
 		p.Tell("Saved your clicks. To test them again: " + p.Again)
 	}
 }

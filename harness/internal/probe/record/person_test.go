@@ -275,3 +275,24 @@ func TestOnlyARedirectToTheServiceItselfIsLedBack(t *testing.T) {
 		}
 	}
 }
+
+func TestAPersonWhoWasPutOffGetsAnotherTurn(t *testing.T) {
+	keyboard, keys := io.Pipe()
+	var told []string
+	p := &Person{Keyboard: keyboard, Tell: func(line string) { told = append(told, line) }}
+	p.relay(1, nil).stop()
+	ended := make(chan error)
+	go func() { ended <- p.awaitEnter(t.Context()) }()
+	_, _ = keys.Write([]byte("x")) // it returns when the turn has begun
+	p.PutOff("wait")
+	if err := <-ended; err != nil || p.WasAsked() || !slices.Equal(told, []string{"wait"}) {
+		t.Fatalf("after the first turn: %v, told %q", err, told)
+	}
+	p.relay(1, nil).stop()
+	go func() { ended <- p.awaitEnter(t.Context()) }()
+	_, _ = keys.Write([]byte("\n"))
+	err := <-ended
+	if p.PutOff("too late"); err != nil || !p.WasAsked() {
+		t.Errorf("after the second turn: %v, told %q", err, told)
+	}
+}

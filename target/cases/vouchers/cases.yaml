@@ -7,7 +7,7 @@ write:
     version: <version>
     start: {command: [./vouchers], downloads: false}
     schema: {file: schema.sql}
-    request: {path: <path>}
+    request: {path: <route>}
     <key>
 run: idemstorm test --out out <flags>
 with:
@@ -19,21 +19,21 @@ with:
 
 cases:
   - name: a voucher that is spent without its credit fails
-    with: {path: /spend-apart}
+    with: {route: /spend-apart}
     exit: 1
     says: [0 new rows in credits instead of 1, Each retry got 403, <misled>]
     then:
       - {run: idemstorm check out, exit: 1, says: <misled>}
-  - {name: the time of a visit cannot be lost, with: {path: /spend}, exit: 0, says: No violation found}
-  - {name: a key that stays used after an error fails, sets: rules, with: {path: /keep-key, key: <header>}, exit: 1, says: <misled>}
-  - {name: a lock with the same answer passes, sets: rules, with: {path: /lock-key, key: <header>}, exit: 0, says: No violation found}
-  - {name: a key that is called failed passes, sets: rules, with: {path: /retire-key, key: <header>}, exit: 0, says: No violation found}
+  - {name: the time of a visit cannot be lost, with: {route: /spend}, exit: 0, says: No violation found}
+  - {name: a key that stays used after an error fails, sets: rules, with: {route: /keep-key, key: <header>}, exit: 1, says: <misled>}
+  - {name: a lock with the same answer passes, sets: rules, with: {route: /lock-key, key: <header>}, exit: 0, says: No violation found}
+  - {name: a key that is called failed passes, sets: rules, with: {route: /retire-key, key: <header>}, exit: 0, says: No violation found}
   - name: an error for each duplicate is a warning
-    with: {path: /join}
+    with: {route: /join}
     exit: 0
     says: ["! POST /join", always answered 500, --strict, No harm found]
     then:
       - {run: idemstorm check out, exit: 0, says: No harm found}
-  - {name: a strict test fails it, sets: rules, with: {path: /join, flags: --strict}, exit: 1, says: always answered 500}
-  - {name: so does an older file, sets: rules, with: {path: /join, version: "5"}, exit: 1, says: always answered 500}
-  - {name: a warning hides no lost work, sets: rules, with: {path: /join-apart}, exit: 1, says: [Each retry got 500, <misled>]}
+  - {name: a strict test fails it, sets: rules, with: {route: /join, flags: --strict}, exit: 1, says: always answered 500}
+  - {name: so does an older file, sets: rules, with: {route: /join, version: "5"}, exit: 1, says: always answered 500}
+  - {name: a warning hides no lost work, sets: rules, with: {route: /join-apart}, exit: 1, says: [Each retry got 500, <misled>]}

@@ -25,7 +25,7 @@ type Person struct {
 	File     string // takes the clicks
 	Again    string // the command that tests those
 
-	typed chan error // gets the next line; one reader serves all turns
+	typed chan error // gets the next line, also if its turn was put off
 
 	mu         sync.Mutex // guards the following
 	transcript *transcript
@@ -181,6 +181,7 @@ func (p *Person) awaitEnter(ctx context.Context) error {
 	for {
 		select {
 		case err := <-p.typed:
+			p.typed = nil
 			if err == nil || len(p.Clicks().Requests) > 0 {
 				return nil
 			}

@@ -31,7 +31,7 @@ type Player struct {
 	Pauses      bool     // it takes its time as the person did, in which a job may have ended
 	NotCompared []string // of the target file
 
-	values  map[string]string    // the new texts, by Value.key
+	values  renewed
 	cookies map[[2]string]string // the new values, by name and old value
 	missed  []missedClick
 	stale   string // see Recording
@@ -59,7 +59,7 @@ func (p *Player) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc
 }
 
 func (p *Player) play(ctx context.Context, to testbed.Dial, log io.Writer, begin beginFunc) error {
-	p.values, p.cookies = map[string]string{}, map[[2]string]string{}
+	p.values, p.cookies = newRenewed(), map[[2]string]string{}
 	for i, c := range p.Clicks.Requests {
 		var pause time.Duration
 		if p.Pauses && i > 0 {
@@ -91,7 +91,7 @@ func (p *Player) play(ctx context.Context, to testbed.Dial, log io.Writer, begin
 
 // renew returns the request of a click as a browser would send it now.
 func (p *Player) renew(c *Click) Request {
-	req := walkerFor(c.request(), func(v Value) string { return cmp.Or(p.values[v.key()], v.Text) }).request(c.request())
+	req := walkerFor(c.request(), p.values.textOf).request(c.request())
 	for i, line := range req.Header["Cookie"] {
 		req.Header["Cookie"][i] = replacePairs(cookiePair, line, func(name, value string) string {
 			return cmp.Or(p.cookies[[2]string{name, value}], value)
@@ -114,17 +114,7 @@ func (p *Player) learn(c *Click, req Request, a answer) {
 		old := cmp.Or(c.Cookies[name], c.request().cookies()[name])
 		p.cookies[[2]string{name, old}] = now
 	}
-	if len(c.Gives) == 0 {
-		return
-	}
-	values := valuesOf(req, a)
-	for _, old := range c.Gives {
-		hasMoved := slices.ContainsFunc(values, func(v Value) bool { return v.key() == old.key() && v.list() == old.list() })
-		at := slices.IndexFunc(values, func(v Value) bool { return v.Place == old.Place })
-		if at >= 0 && !hasMoved {
-			p.values[old.key()] = values[at].Text
-		}
-	}
+	p.values.learn(c.Gives, valuesOf(req, a))
 }
 
 // compare notes a click that no longer does what it did.

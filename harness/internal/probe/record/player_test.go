@@ -122,7 +122,7 @@ func TestAPlayerUsesWhatTheServiceDrawsNow(t *testing.T) {
 		first, written := Request{Method: "POST", Path: "/first"}, newTranscript(3000, time.Time{})
 		a, next := exchange(c.old)
 		gives, uses := written.note(first, time.Time{}, a), written.note(next, time.Time{}, answer{})
-		player := Player{values: map[string]string{}, cookies: map[[2]string]string{}}
+		player := Player{values: newRenewed(), cookies: map[[2]string]string{}}
 		a, want := exchange(c.now)
 		player.learn(gives, first, a)
 		if got := player.renew(uses); fmt.Sprint(got.Header, got.Body) != fmt.Sprint(want.Header, want.Body) {

@@ -19,10 +19,11 @@ var release = flag.String("release", "", "folder with the source of a release, t
 // allowed are the changes that break no program.
 var allowed = []string{
 	// The newest format that is read. Older files still open.
-	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 1 to 5",
-	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 2 to 5",
-	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 3 to 5",
-	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 4 to 5",
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 1 to 6",
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 2 to 6",
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 3 to 6",
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 4 to 6",
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 5 to 6",
 }
 
 var compileCurrent = sync.OnceValues(func() (API, error) { return Compile("../../..") })

@@ -141,11 +141,19 @@ func (j *jobs) forgetExited() {
 
 // otherJobs counts the jobs of a library that the stage holds, or follows in other processes than one. The caller holds mu.
 func (j *jobs) otherJobs(than *Process) (n int) {
+	held := map[*Process]int{}
 	for _, w := range j.parked {
 		if w.process == than && w.queues { // the library may wait behind this step to record the end
 			return math.MaxInt
 		}
-		if job := j.byEntry(w.process, w.form); job == nil || !job.Polls {
+		job := j.byEntry(w.process, w.form)
+		if job != nil && job.hasLibrary() {
+			held[w.process]++
+		}
+		if held[w.process] > 1 { // a pile of held jobs may have all connections of a pool, for which further jobs wait unseen
+			return math.MaxInt
+		}
+		if job == nil || !job.Polls {
 			n++
 		}
 	}

@@ -103,6 +103,7 @@ type findings struct {
 	all        []*Job          // those that do work come first, in the order of that work
 	askers     []string        // the kinds of processes that have asked a library for work
 	jobForms   map[string]bool
+	ofRequests map[string]bool          // forms that a request has sent while FindJobs ran
 	gaps       map[string]time.Duration // by key, the longest time until the next step; 0 if none came
 	expected   []string                 // forms that the work of one request commits
 	timesDone  map[string]int           // how often it commits each of them
@@ -115,7 +116,7 @@ func (j *jobs) init() {
 	j.pauses, j.afterPause = pauses{}, map[string]string{}
 	j.changed, j.underWay, j.gaps = make(chan struct{}), map[any]passage{}, map[string]time.Duration{}
 	j.idleForms, j.idleKeys, j.jobForms = map[string]bool{}, map[string]bool{}, map[string]bool{}
-	j.followed, j.free = map[string]bool{}, map[string]bool{}
+	j.followed, j.free, j.ofRequests = map[string]bool{}, map[string]bool{}, map[string]bool{}
 	j.passing, j.blocking, j.done = map[string]bool{}, map[string]bool{}, map[string]int{}
 }
 

@@ -294,6 +294,9 @@ func (j *jobs) nextProbed(missed map[*Job]time.Time, last time.Time) *parked {
 
 // noteRequestStep notes the end of a step of a request. The caller holds mu.
 func (j *jobs) noteRequestStep(p *Process, s sighting, now time.Time) {
+	if j.finding && !j.answered {
+		j.ofRequests[s.form] = true
+	}
 	if j.answered && p == j.probed && !s.neutral && !j.idleForms[s.form] {
 		j.tail = max(j.tail, now.Sub(j.lastRequest))
 	}

@@ -36,9 +36,10 @@ func (j *jobs) noteTaker(p *Process, form string) {
 }
 
 // noteLateTaker takes the first step of a transaction in any process. A server may begin to ask for jobs only after FindJobs,
-// and both servers of a race have requests. So no idle server would show that their kind runs the job. The caller holds mu.
+// and both servers of a race have requests. So no idle server would show that their kind runs the job. A step that
+// requests send too shows nothing. The caller holds mu.
 func (j *jobs) noteLateTaker(p *Process, form string) {
-	if j.ordered && !j.finding && !slices.Contains(j.askers, p.kind) {
+	if j.ordered && !j.finding && !slices.Contains(j.askers, p.kind) && !j.ofRequests[form] {
 		j.noteTaker(p, form)
 	}
 }

@@ -143,10 +143,7 @@ runs:
       id: test
       if: ${{ steps.choose.outputs.test == 'true' }}
       shell: bash
-      run: |
-        flags=(--out "$OUT" ${SHARD:+--shard "$SHARD"})
-        if [ "${STRICT:-}" = true ]; then flags+=(--strict); fi
-        idemstorm test "$TARGET" "${flags[@]}"
+      run: idemstorm test "$TARGET" --out "$OUT" ${SHARD:+--shard "$SHARD"} $([ "${STRICT:-}" != true ] || echo --strict)
       env: {SHARD: "${{ inputs.shard }}", STRICT: "${{ inputs.strict }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Send duplicate requests
       id: run

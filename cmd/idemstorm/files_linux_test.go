@@ -210,8 +210,8 @@ func TestExploreExcusesOnlyTheLockBetweenItsOwnProcesses(t *testing.T) {
 	}
 	d.write(t, "app.py", string(app))
 	d.write(t, "Procfile", "")
-	d.expect(t, "ERROR=no_such_column", firstLine("--only", "explore"), 1, "was answered 500")
-	d.expect(t, "ERROR=database_is_locked", []string{"idemstorm.yaml", "--only", "explore"}, 5, "no stage has tested anything")
+	d.expect(t, "ERROR=no_such_column", firstLine("--only", "explore", "--strict"), 1, "was answered 500")
+	d.expect(t, "ERROR=database_is_locked", []string{"idemstorm.yaml", "--only", "explore", "--strict"}, 5, "no stage has tested anything")
 }
 
 func (d developer) write(t *testing.T, name, text string) {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
@@ -84,7 +83,7 @@ func (l *statementLog) Ended(s *step.Step, o step.Outcome) {
 	if l.wrote != nil && len(l.wrote) < mostForms {
 		l.wrote[form] = l.wrote[form] || o.Wrote && s.SQL != ""
 	}
-	if l.keys != nil && s.Store == schedule.Redis && len(l.keys[form]) < mostForms {
+	if l.keys != nil && effect.Store(s.Store).HoldsKeys() && len(l.keys[form]) < mostForms {
 		l.keys[form] = setOf(slices.Concat(l.keys[form], keysIn(s.Brief)))
 	}
 	if values := l.values[s]; values != nil {

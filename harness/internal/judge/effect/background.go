@@ -249,6 +249,25 @@ func (m *Model) isAwaited(a aspect) bool {
 		m.drained[a.Table] && talliesOf(m.fresh, rowsOf(a.Table, inserted)).all((*tally).nonzero)
 }
 
+// endsAsFreshRows reports whether the late updates of a place lead to the value that the new rows of each fresh control
+// have there. These controls have then waited for it, although a store that shows only net changes lists no update.
+func (m *Model) endsAsFreshRows(late *measured, p Place) (ends bool) {
+	for r, updated := range m.cellsAt(late, p) {
+		last := delta.At(r.last, p.Column).String()
+		differs := func(fresh *row) bool { return delta.At(fresh.last, p.Column).String() != last }
+		lacksIt := func(w *measured) bool {
+			rows := w.newRows(p.Table)
+			return len(rows) == 0 || slices.ContainsFunc(rows, differs)
+		}
+		isUnread := last == "" && updated.last != null
+		if len(m.fresh) == 0 || isUnread || slices.ContainsFunc(m.fresh, lacksIt) {
+			return false
+		}
+		ends = true
+	}
+	return ends
+}
+
 // opensSharedRows reports whether several requests update each row that a window adds to a table. Such a row is the first
 // step of a sum, and its later steps are classified.
 func (m *Model) opensSharedRows(w *measured, table string) bool {
@@ -268,7 +287,7 @@ func (m *Model) addLate(c *Comparison) {
 	for _, a := range aspectsOf(late...) {
 		at := slices.IndexFunc(late, func(w *measured) bool {
 			t := w.of(a)
-			return t.nonzero() && (t.existing || a.quantity == added && !m.opensSharedRows(w, a.Table))
+			return t.nonzero() && !m.endsAsFreshRows(w, a.Place) && (t.existing || a.quantity == added && !m.opensSharedRows(w, a.Table))
 		})
 		if at < 0 || m.isAwaited(a) || m.exempt(a) || m.facts.Declared.Shared || m.stores[a.Table] == Unnamed {
 			continue

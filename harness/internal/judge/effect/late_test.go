@@ -115,3 +115,23 @@ func TestNoRecommendationIgnoresTheStateOfASlowJob(t *testing.T) {
 		}
 	}
 }
+
+// A job marks a new document as sent. Its store shows only the net change of each control.
+func TestALateUpdateThatTheControlsHaveAwaitedRaisesNoQuestion(t *testing.T) {
+	user := func(key, state string) []byte { return fmt.Appendf(nil, `{"key": %q, "state": %s}`, key, state) }
+	for state, asked := range map[string]bool{"true": false, "false": true} {
+		end := time.Unix(1e9, 0)
+		late := effect.Change{Store: effect.Mongo, Table: "users", Row: "first", Old: user("first", "false"), New: user("first", "true")}
+		f := effect.Facts{Started: end, Controls: []effect.Window{{Kind: effect.Late, End: end, Changes: []effect.Change{late}}}}
+		for n := range 3 {
+			key := fmt.Sprint("operation-", n)
+			added := effect.Change{Store: effect.Mongo, Table: "users", Row: key, New: user(key, state)}
+			f.Controls = append(f.Controls,
+				effect.Window{Kind: effect.Fresh, Key: key, End: end, Changes: []effect.Change{added}},
+				effect.Window{Kind: effect.Repetition, Key: key, End: end})
+		}
+		if got := effect.Classify(f).Controls().Differences; (len(got) > 0) != asked {
+			t.Errorf("the controls end with %q: %+v", state, got)
+		}
+	}
+}

@@ -149,7 +149,7 @@ func (m *Model) ruleForControl(w *measured, a aspect) *rule {
 		return byShutdown
 	case w.Kind == Idle && m.isBackground(a):
 		return byTimer
-	case (w.Kind == Idle || w.Kind == Late) && m.isAwaited(a):
+	case (w.Kind == Idle || w.Kind == Late) && (m.isAwaited(a) || m.endsAsFreshRows(w, a.Place)):
 		return asCompared
 	}
 	return nil

@@ -91,7 +91,7 @@ func TestACallCountsAgainstAKeyOnlyIfItCarriesItOrComesAgain(t *testing.T) {
 func TestHalfAnExecutionDoesNotPassIfNoRowShowsItsKey(t *testing.T) {
 	t.Parallel()
 	const refuses = "lock_lifetime: none\ncontract: {replay: {does: refuses, status: [409]}}\n"
-	test(t, describe(t, "hidden-half", orders+refuses), "crash-points").wants(t, verdict.ExitInconclusive) // the half may be a claim
+	test(t, describe(t, "hidden-half", orders+refuses), "crash-points").wants(t, verdict.ExitViolated, "acked-durable") // each retry gets 409
 }
 
 func TestEachWriteToSQLiteFailsOnce(t *testing.T) {

@@ -78,7 +78,8 @@ func TestOnlyOneScheduleWaitsForADuplicateThatAlwaysFails(t *testing.T) {
 			waited += c.Count
 		}
 	}
-	if waited != 1 || r.Schedules < 2 || !strings.Contains(got.summary, "in explore, race") || !strings.Contains(got.summary, "is always answered 500") {
+	isInBoth := strings.Contains(got.summary, "recovers in explore") && strings.Contains(got.summary, "recovers, someone-succeeds in race")
+	if waited != 1 || r.Schedules < 2 || !isInBoth || !strings.Contains(got.summary, "is always answered 500") {
 		t.Errorf("%d of %d schedules have waited:\n%s", waited, r.Schedules, got.summary)
 	}
 }

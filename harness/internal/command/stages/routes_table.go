@@ -65,7 +65,8 @@ func (b *board) pairsWith(i int) (stages []combined.Stage) {
 			continue
 		}
 		for _, s := range result.Stages {
-			hasFailed := combined.Whole(s.Name) == probe.Compete && s.Orders != nil && s.Orders.Violating > 0
+			alone := combined.Result{Stages: []combined.Stage{s}}
+			hasFailed := combined.Whole(s.Name) == probe.Compete && len(alone.Judge().Findings) > 0
 			if s.Route = b.routes[other].Name; hasFailed || mayStillRace(s) {
 				stages = append(stages, s)
 			}

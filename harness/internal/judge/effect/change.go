@@ -58,3 +58,6 @@ type Change struct {
 	// Expires says that the store removes the row by itself, as Redis does with a key that has a time to live.
 	Expires bool `json:"expires,omitempty"`
 }
+
+// KeyPattern is equal for keys that differ only in their ids, such as prices:7 and prices:8.
+func KeyPattern(key string) string { return Change{Store: Redis, Row: key}.TableName() }

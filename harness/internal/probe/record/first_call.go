@@ -75,7 +75,7 @@ func (t trace) mayFill(c effect.Change) bool {
 func (t trace) onlyLooksAt(c effect.Change) bool {
 	isAbout := func(form string) bool {
 		if c.Store.HoldsKeys() {
-			return slices.Contains(t.keys[form], keyPattern(c.Row))
+			return slices.Contains(t.keys[form], effect.KeyPattern(c.Row))
 		}
 		return namesTable(form, c.TableName())
 	}
@@ -89,7 +89,7 @@ func (k *Kept) behaviourWith(work, upkeep []effect.Change) behaviour {
 	var spareKeys []string
 	for _, c := range upkeep {
 		if c.Store.HoldsKeys() {
-			spareKeys = append(spareKeys, keyPattern(c.Row))
+			spareKeys = append(spareKeys, effect.KeyPattern(c.Row))
 		}
 	}
 	isUpkeep := func(form string) bool {

@@ -97,13 +97,10 @@ var commandWithKey = regexp.MustCompile(`[A-Z]+ ([^\s;]*[^\s;A-Z][^\s;]*)`)
 
 func keysIn(brief string) (patterns []string) {
 	for _, m := range commandWithKey.FindAllStringSubmatch(brief, -1) {
-		patterns = append(patterns, keyPattern(m[1]))
+		patterns = append(patterns, effect.KeyPattern(m[1]))
 	}
 	return patterns
 }
-
-// keyPattern is equal for keys that differ only in their ids, such as prices:7 and prices:8.
-func keyPattern(key string) string { return effect.Change{Store: effect.Redis, Row: key}.TableName() }
 
 var letters = regexp.MustCompile(`[a-z_]+`)
 

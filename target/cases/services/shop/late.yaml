@@ -1,4 +1,4 @@
-version: 5
+version: 6
 name: shop-late
 start:
   command: [node, server.js]   # npm ci

@@ -1,4 +1,4 @@
-version: 5
+version: 6
 name: tickets
 start: {command: [./tickets]}   # go build
 schema: {sql: "CREATE TABLE tickets (id bigserial PRIMARY KEY, key text NOT NULL, once text UNIQUE, charge text)"}

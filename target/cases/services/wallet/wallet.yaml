@@ -1,4 +1,4 @@
-version: 5
+version: 6
 name: wallet
 start:
   command: [./wallet]   # go build

@@ -41,6 +41,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 	if g == shownWork && wrong && c.mayBeLogEntry(a, d) {
 		g = assumedLog
 	}
+	if c.got.Misled != 0 && !d.More && c.mayHoldTokens(a.Table) {
+		wrong = false
+	}
 	mustArrive := !d.More && d.Usual && a.Destination() != "" && a.In(c.facts.Declared.MayRepeat) // "but never lost"
 	if a.In(c.facts.Declared.Once) || wrong && g.proves() || mustArrive && !found.suspected {
 		d.Class = Effect

@@ -91,3 +91,22 @@ func TestAMailThatAJobSendsAgainFailsOnlyIfTheFileHasChosenTheOtherRisk(t *testi
 		}
 	}
 }
+
+// A sign-up saves its account, and then a row whose code the answer has. Each retry is refused, and that row is missing.
+func TestALostTokenIsAQuestionAndALostCreditFails(t *testing.T) {
+	for more, want := range map[string]string{`"expires": "2001-12-01T00:00:00Z"`: "asks", `"cents": 500`: "failed"} {
+		f := effect.Facts{Started: time.Unix(1e9, 0)}
+		for n := range 3 {
+			w, code := ordered(effect.Fresh, n), fmt.Sprintf("eyJhbGciOiJIUzI1NiJ9-%d-c2lnbmF0dXJl", n)
+			w.Answer = fmt.Sprintf(`{"id": %d, "code": %q}`, 70+n, code)
+			row := fmt.Appendf(nil, `{"id": %d, "account": %d, "code": %q, %s}`, 900+n, 70+n, code, more)
+			w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(70 + n), Table: "grants", Row: fmt.Sprint(900 + n), New: row})
+			f.Controls = append(f.Controls, w, ordered(effect.Repetition, n))
+		}
+		lost := ordered(effect.Tested, 9)
+		lost.Done, lost.Misled = 1, http.StatusBadRequest
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(lost))); !strings.HasPrefix(got, want) {
+			t.Errorf("with %s: %s, want %s", more, got, want)
+		}
+	}
+}

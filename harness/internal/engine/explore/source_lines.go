@@ -99,8 +99,11 @@ func (c *crash) addSourceLines(ctx context.Context) {
 	// The first request after a fault may meet a broken connection, or send its statement from the callback of a new one.
 	lacksLine := func(s *schedule.Step) bool { return s.Source == nil && s.Kind != schedule.Commit && s.Role == "" }
 	for try := 0; try < 2 && (try == 0 || slices.ContainsFunc(steps, lacksLine)) && ctx.Err() == nil; try++ {
-		_, _ = play(ctx, w, firstActor{})
+		_, err := play(ctx, w, firstActor{})
 		w.addLines(steps)
+		if errors.Is(err, ErrNoCycle) { // another try would wait as long
+			break
+		}
 	}
 }
 

@@ -35,8 +35,7 @@ func (c *targetCheck) askAboutCrashedJob(ctx context.Context, since service.LogM
 		return
 	}
 	logs := c.markJobLogs()
-	plain := controls.Fresh(controls.WithClient(c.Client), 0)
-	plain.Purpose = operation.Experiment
+	plain := controls.Fresh(controls.WithClient(c.Client), 0).As(operation.Experiment)
 	ended, err := c.ops.Run(ctx, plain)
 	crash := process.Crash(logs.Text())
 	if err != nil || !ended.Executed || crash == "" { // the caller asks ctx

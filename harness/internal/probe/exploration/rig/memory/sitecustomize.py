@@ -75,9 +75,9 @@ def written_in(path):
 
 @functools.lru_cache(None)
 def ours(path):
-    """Tells whether a file belongs to the service."""
+    """Tells whether a file is Python code of the service. A compiled template has the name of its source."""
     path = os.path.abspath(path)
-    return path.startswith(ROOT) and "-packages" + os.sep not in path and os.path.exists(path)
+    return path.endswith(".py") and path.startswith(ROOT) and "-packages" + os.sep not in path and os.path.exists(path)
 
 
 def is_shared(value, name, path):
@@ -120,7 +120,7 @@ def ask(path, line, writes):
         del local.steps  # Idemstorm has gone, or wants this request to go on
 
 
-def at_line(frame, event, _):
+def ask_if_shared(frame, event):
     code, writes = frame.f_code, event == "opcode"
     if event == "line" or writes and frame.f_lasti in second_halves(code):
         path = os.path.abspath(code.co_filename)
@@ -128,6 +128,13 @@ def at_line(frame, event, _):
         values = {**frame.f_globals, **frame.f_locals} if names else {}
         if any([is_shared(values[name], name, path) for name in names if name in values]) and handles_request(frame.f_back):
             ask(path, frame.f_lineno, writes)
+
+
+def at_line(frame, event, _):
+    try:
+        ask_if_shared(frame, event)
+    except Exception:  # it would reach the service, and crash Python 3.12
+        pass
     return at_line
 
 

@@ -68,7 +68,8 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, program, "create", "--yes", "--quiet", "--prefix", home, "--channel", "conda-forge", "--override-channels")
+	// With --quiet, micromamba would not say why it has failed.
+	cmd := exec.CommandContext(ctx, program, "create", "--yes", "--prefix", home, "--channel", "conda-forge", "--override-channels")
 	cmd.Args = append(cmd.Args, strings.Fields(name)...)
 	cmd.WaitDelay = time.Second // its own children may keep the output open
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -86,5 +87,5 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 
 func lastLine(out []byte) string {
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	return lines[len(lines)-1]
+	return strings.TrimSpace(lines[len(lines)-1])
 }

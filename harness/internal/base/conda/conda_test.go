@@ -22,7 +22,7 @@ func fake(t *testing.T, script string) {
 
 func TestAPackageIsInstalledOnce(t *testing.T) {
 	cache := t.TempDir()
-	fake(t, `echo "$@" >> `+cache+`/asked; mkdir -p "$5/bin"; touch "$5/bin/server"`)
+	fake(t, `echo "$@" >> `+cache+`/asked; mkdir -p "$4/bin"; touch "$4/bin/server"`)
 	for range 2 {
 		bin, err := Install(t.Context(), cache, "server=1")
 		if err != nil {
@@ -40,7 +40,7 @@ func TestAPackageIsInstalledOnce(t *testing.T) {
 
 func TestAFailedInstallationLeavesNothing(t *testing.T) {
 	cache := t.TempDir()
-	fake(t, `mkdir -p "$5/bin"; echo trying; echo "no such package"; exit 1`)
+	fake(t, `mkdir -p "$4/bin"; echo trying; echo "no such package"; exit 1`)
 	if _, err := Install(t.Context(), cache, "server=1"); err == nil || !strings.HasSuffix(err.Error(), "no such package") {
 		t.Errorf("got %v", err)
 	}

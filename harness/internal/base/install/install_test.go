@@ -70,7 +70,7 @@ func TestHomebrewRunsOnlyAfterOneYes(t *testing.T) {
 }
 
 func TestCondaGetsOnlyWhatIsMissingAndOnlyOnce(t *testing.T) {
-	servers := machine(t, map[string]string{"alphad": "", "micromamba": `mkdir -p "$5/bin"; cp $0 "$5/bin/betad"`})
+	servers := machine(t, map[string]string{"alphad": "", "micromamba": `mkdir -p "$4/bin"; cp $0 "$4/bin/betad"`})
 	var told []string
 	for range 2 {
 		check(t, Get(t.Context(), User{Tell: func(line string) { told = append(told, line) }}, servers...))

@@ -26,8 +26,8 @@ func TestAProgramTellsItsProductAndVersion(t *testing.T) {
 }
 
 func TestAServerIsInstalledOnlyIfThatOfTheMachineDoesNotCoverAVersion(t *testing.T) {
-	const installs = `[ $9 = alpha=4 ] && exit 1; mkdir -p "$5/bin"; printf '#!/bin/sh\necho %s' $9 >"$5/bin/alphad"
-		[ $9 = alpha=5 ] && echo broken >"$5/bin/alphad"; chmod +x "$5/bin/alphad"`
+	const installs = `[ $8 = alpha=4 ] && exit 1; mkdir -p "$4/bin"; printf '#!/bin/sh\necho %s' $8 >"$4/bin/alphad"
+		[ $8 = alpha=5 ] && echo broken >"$4/bin/alphad"; chmod +x "$4/bin/alphad"`
 	s := machine(t, map[string]string{"alphad": "echo 2.9", "micromamba": installs})[0]
 	s.VersionFlag = "--version"
 	s.Packages = func(v Version) (conda, brew string) { return "alpha=" + v.Number, "" }

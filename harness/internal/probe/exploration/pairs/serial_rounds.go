@@ -2,8 +2,11 @@ package pairs
 
 import (
 	"context"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration/search"
 )
@@ -30,10 +33,26 @@ func (x *Pairs) meet(ctx context.Context, o explore.Options) (schedule.Result, e
 	return r.WithJobs(rounds), err
 }
 
-// meetInRounds sends them at the same moment. Both go to one process, since most such services run alone.
+// meetInRounds begins again with a longer wait if identical runs end differently. No step shows the end of a job in
+// such a store, and one that keeps up with single requests may lag behind two.
 func (x *Pairs) meetInRounds(ctx context.Context) (schedule.Result, error) {
+	r, err := x.playRounds(ctx)
+	for _, lag := range []time.Duration{service.Promptly, wait.Tick} {
+		_, _, varies := x.combination.orders.FindVaryingRuns()
+		if err != nil || !varies || x.Ops.Traits().Timing.Lag >= lag {
+			continue
+		}
+		x.Ops.Adopt(wait.Timing{Lag: lag})
+		x.combination.forgetOrders()
+		r, err = x.playRounds(ctx)
+	}
+	return r, err
+}
+
+// playRounds sends the requests at the same moment. Both go to one process, since most such services run alone.
+func (x *Pairs) playRounds(ctx context.Context) (schedule.Result, error) {
 	rounds := rivalRounds
-	if x.Ops.Traits().Slow {
+	if traits := x.Ops.Traits(); traits.Slow || traits.Timing.Lag >= wait.Tick {
 		rounds = search.SlowRounds
 	}
 	defer func(was bool) { x.Opts.OneProcess = was }(x.Opts.OneProcess)

@@ -23,6 +23,9 @@ type routeTurn struct {
 	board   *board
 	test    *routeTest // in its way; nil before its check
 	isDone  bool
+
+	// firstTier puts off a route that has shown no change, such as a log-in. Its check mostly waits for late work.
+	firstTier combined.Tier
 }
 
 // check begins the test of the route in its present way, and ends after its check.

@@ -29,15 +29,15 @@ func newBoard(o Options, c *clock, publish func(combined.Result), routes []*rout
 	for i, r := range routes {
 		b.routes = append(b.routes, r.Route)
 		if r.NotTested == "" {
-			b.results[i] = notReached()
+			b.results[i] = notReached(combined.Duplicates)
 		}
 	}
 	return b
 }
 
 // notReached is the result of a route whose test has not begun.
-func notReached() combined.Result {
-	return combined.Result{Stages: []combined.Stage{{Name: "check", Tier: combined.Duplicates, NotRun: interrupted}}}
+func notReached(first combined.Tier) combined.Result {
+	return combined.Result{Stages: []combined.Stage{{Name: "check", Tier: first, NotRun: interrupted}}}
 }
 
 func (b *board) set(route combined.Route, result combined.Result) {

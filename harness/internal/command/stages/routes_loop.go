@@ -93,6 +93,10 @@ func (l *routeLoop) takeTurns(ctx context.Context, turns []*routeTurn, b *board)
 	for i, turn := range turns {
 		turn.Timers = places[i]
 		b.notePairs(&turn.routeFile)
+		if turn.of.mayBeIdle && turn.of.NotTested == "" && !l.setup.scheduler { // its timers would begin late
+			turn.firstTier = combined.Rest
+			b.set(turn.of.Route, notReached(combined.Rest))
+		}
 	}
 	l.on.pace.noteResult(b.whole())
 	_, _ = inTiers(ctx, l.clock, o.tell, func(tier combined.Tier) (combined.Result, error) { // each route keeps its own error
@@ -113,10 +117,14 @@ func (l *routeLoop) takeTurns(ctx context.Context, turns []*routeTurn, b *board)
 
 // eachRoute takes all routes to the end of a tier. If they are few, the stages of each may run side by side.
 func (l *routeLoop) eachRoute(ctx context.Context, turns []*routeTurn, tier combined.Tier, shown run.Progress) {
-	open := slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool { return r.isDone })
+	open := slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool { return r.isDone || tier < r.firstTier })
 	shown.Add(int64(len(turns) - len(open)))
 	var ended atomic.Int64
-	ended.Store(int64(len(turns) - len(open)))
+	for _, r := range turns {
+		if r.isDone {
+			ended.Add(1)
+		}
+	}
 	share := func() int { return max(1, l.on.pace.width()/len(open)) }
 	play := func(r *routeTurn, rests func()) {
 		r.play(ctx, tier, share, rests)

@@ -83,7 +83,7 @@ func (b *board) row(i int) string {
 	own.Accept, own.MayRepeat, own.Declined = of.Accept, of.MayRepeat, of.Untested
 	own.Stages = slices.Clone(own.Stages)
 	if len(own.Stages) == 0 { // the route is not tested
-		own.Stages = notReached().Stages
+		own.Stages = notReached(combined.Duplicates).Stages
 	}
 	for n := range own.Stages {
 		own.Stages[n].Route = b.routes[i].Name

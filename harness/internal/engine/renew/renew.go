@@ -86,6 +86,8 @@ type experiment struct {
 
 	first sample // the reference
 	given bool   // it was the user's request, with its key
+
+	needsAll bool // an operation is of no use without all wanted marks
 }
 
 func (e *experiment) choose(ctx context.Context) (renewal.Way, error) {
@@ -231,6 +233,8 @@ func (e *experiment) findKey(ctx context.Context) (found bool) {
 			return false
 		}
 	}
+	e.needsAll = true
+	defer func() { e.needsAll = false }()
 	for i, v := range e.Variants {
 		if e.countsRows(ctx, v, wanted) {
 			continue

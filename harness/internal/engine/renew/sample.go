@@ -53,7 +53,11 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 		return o
 	}
 	marksIn := func(window effect.Window) marks { return marksOf(e.ownChanges(window, w, key)) }
-	ended, err := e.ops.End(ctx, purpose, expect(o.answer, wanted, marksIn))
+	sent := expect(o.answer, wanted, marksIn)
+	if e.needsAll && len(wanted) > 0 && !wanted[answerMark(o.answer)] { // as when a form shows its error with status 200
+		sent.Enough = func(effect.Window) bool { return true }
+	}
+	ended, err := e.ops.End(ctx, purpose, sent)
 	if err == nil && wanted == nil && e.Succeeded != nil {
 		err = e.Succeeded(ctx, e.ops, o.answer)
 		e.Succeeded = nil
@@ -76,10 +80,12 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 	for k := range o.work {
 		o.marks[mark{k.table, k.column, "once"}] = true
 	}
-	o.marks[mark{detail: fmt.Sprint("answer ", o.answer.Status)}] = true
+	o.marks[answerMark(o.answer)] = true
 	o.marks[repetitionMark(o.work, o.answer, again)] = true
 	return o
 }
+
+func answerMark(a service.Answer) mark { return mark{detail: fmt.Sprint("answer ", a.Status)} }
 
 // repetitionMark describes the answer to a repetition that has left some work out. If it has left none out, an equal body
 // is no replay: two log-ins get the same token whenever they fall into one second.

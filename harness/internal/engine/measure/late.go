@@ -67,7 +67,6 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	if isIdle && asksAboutLateWrite(ctx, r, before, s.Fresh) {
 		return LateWork{}
 	}
-	watched := "a second"
 	if !r.Traits().Lags && (s.Thorough && !t.Running() || expected && s.Promised) {
 		waits := expected && !r.Waits().NothingFollows && !isIdle // an idle route has had that wait
 		lag := measureLag(ctx, r, s.Fresh, before, rests, waits)
@@ -75,9 +74,11 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 		if lag > wait.Tick/2 { // earlier work is awaited in any case
 			seen.Waits = operation.WaitsFor(t, service.Lateness(lag))
 		}
-		if expected {
-			watched = wait.Latest.String()
-		}
+		seen.Waits.AwaitedLatest = expected
+	}
+	watched := "a second"
+	if seen.Waits.AwaitedLatest || r.Waits().AwaitedLatest { // an earlier stage may have had that wait
+		watched = wait.Latest.String()
 	}
 	if awaited && !late {
 		o.NotChecked("work that comes more than " + watched + " after its " + t.Words().Answer + "; effects_within says how long to wait for it")

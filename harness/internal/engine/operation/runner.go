@@ -30,9 +30,10 @@ type runner struct {
 	findings  *confirm.Findings
 	verifier  *Verifier
 
-	reloaded   bool        // of Options
-	usual      *duty.Usual // of Waits
-	sleepsFrom sleeps.Mark // of Traits
+	reloaded      bool        // of Options
+	usual         *duty.Usual // of Waits
+	awaitedLatest bool        // of Waits
+	sleepsFrom    sleeps.Mark // of Traits
 }
 
 func newRunner(bed *testbed.Testbed) *runner {

@@ -15,6 +15,7 @@ import (
 type Waits struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks; 0 if it lacks none
 	NothingFollows bool          // an answer promises work, and the longest wait has shown none
+	AwaitedLatest  bool          // work for a worker was expected, and has had the longest wait
 	Silent         bool          // the service has sent and changed nothing for a Tick after its first answer
 	Sleeps         speed.Sleeps  // that are shortened
 
@@ -30,6 +31,7 @@ func (w Waits) With(other Waits) Waits {
 	}
 	w.Effects = max(w.Effects, other.Effects)
 	w.NothingFollows = w.NothingFollows || other.NothingFollows
+	w.AwaitedLatest = w.AwaitedLatest || other.AwaitedLatest
 	w.Silent = w.Silent || other.Silent
 	w.Allowance = ratelimit.Smaller(w.Allowance, other.Allowance)
 	w.Limits = cmp.Or(w.Limits, other.Limits)
@@ -44,7 +46,7 @@ func (r *runner) Waits() Waits {
 	expected := r.work.Expected()
 	return Waits{
 		Effects: expected.Effects, NothingFollows: expected.NothingFollows, Silent: expected.Silent, Sleeps: r.speed.Sleeps,
-		Allowance: r.rateLimit.Allowance, Limits: r.rateLimit.Watch, Usual: r.usual,
+		Allowance: r.rateLimit.Allowance, Limits: r.rateLimit.Watch, Usual: r.usual, AwaitedLatest: r.awaitedLatest,
 	}
 }
 
@@ -53,7 +55,7 @@ func (r *runner) Expect(news Waits) {
 	r.work.Expect(wait.Expected{Effects: w.Effects, NothingFollows: w.NothingFollows, Silent: w.Silent})
 	r.rateLimit.Allowance, r.rateLimit.Watch = w.Allowance, w.Limits
 	r.speed.Sleeps = w.Sleeps
-	r.usual = w.Usual
+	r.usual, r.awaitedLatest = w.Usual, w.AwaitedLatest
 }
 
 func (r *runner) Adopt(t wait.Timing) { r.work.Adopt(t) }

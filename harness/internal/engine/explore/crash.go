@@ -39,6 +39,7 @@ type Fault struct {
 	atWork        bool // see AtFirstWork
 	work          int  // the step that it then strikes
 	atLaterWrites bool // see Deadlocks
+	named         bool // see Named
 
 	repeats int // see store.Fault
 }
@@ -59,7 +60,14 @@ func (f Fault) possible(n int, step schedule.Step) bool {
 	case f.Store != step.Store:
 		return false
 	}
+	step.Uncontested = step.Uncontested && !f.named
 	return drivers.CanRaise(f.Action.Code, step)
+}
+
+// Named returns a fault that the user has asked for. It also strikes where only other settings of its store raise it.
+func Named(f Fault) Fault {
+	f.named = true
+	return f
 }
 
 // stopsStore tells whether the fault takes a store away until it is healed.

@@ -140,7 +140,7 @@ func (c *crash) byClass(stopped context.Context) error {
 		plan[classRound] = append(plan[classRound], planDeadlocks(c.named, c.plan.Faults, slices.Concat(plan[:]...))...)
 	}
 	if c.plan.onlyFirst {
-		plan = keepFirst(plan)
+		plan = keepFirst(plan, c.named)
 	}
 	for round := range plan {
 		plan[round] = slices.DeleteFunc(plan[round], c.isDone)

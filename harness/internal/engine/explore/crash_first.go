@@ -22,10 +22,23 @@ func WithoutPoints(p CrashPlan, names []string) CrashPlan {
 }
 
 // keepFirst takes all other points out of some rounds.
-func keepFirst(plan [rounds][]plannedPoint) [rounds][]plannedPoint {
-	errorsOfClasses := slices.DeleteFunc(plan[classRound], func(p plannedPoint) bool { return p.fault.Action.Verb != wire.Fail })
+func keepFirst(plan [rounds][]plannedPoint, steps []namedStep) [rounds][]plannedPoint {
+	errorsOfClasses := slices.DeleteFunc(plan[classRound], func(p plannedPoint) bool {
+		return p.fault.Action.Verb != wire.Fail || yieldsToCommit(p, steps)
+	})
 	plan[classRound], plan[restRound] = oneForFurtherSteps(errorsOfClasses, nil), nil
 	return plan
+}
+
+// yieldsToCommit reports whether an error strikes before a commit only because that commit cannot raise it. The commit
+// then has another one.
+func yieldsToCommit(p plannedPoint, steps []namedStep) bool {
+	for n := p.step; n < len(steps); n++ {
+		if step := steps[n]; step.durable {
+			return n > p.step && Named(p.fault).possible(n, step.Step)
+		}
+	}
+	return false
 }
 
 func (c *crash) isDone(p plannedPoint) bool { return slices.Contains(c.plan.done, c.nameOf(p)) }

@@ -43,3 +43,23 @@ func TestAnErrorIsAnsweredOnlyWhereTheDatabaseCanRaiseIt(t *testing.T) {
 		t.Error("a commit was refused as a write")
 	}
 }
+
+func TestAnUncontestedCommitLosesAConflictOnlyOnRequest(t *testing.T) {
+	write := namedStep{Step: schedule.Step{Kind: schedule.Statement, SQL: "INSERT INTO orders VALUES (1)", Writes: true, Uncontested: true}}
+	commit := namedStep{Step: schedule.Step{Kind: schedule.Statement, SQL: "COMMIT", Uncontested: true}, durable: true}
+	var faults []Fault
+	for _, fault := range WireFaults() {
+		if fault.Name != "40001" && fault.Name != "40P01" && fault.Name != "57014" {
+			continue
+		}
+		faults = append(faults, fault)
+		if !fault.possible(0, write.Step) || fault.possible(1, commit.Step) != (fault.Name == "57014") || !Named(fault).possible(1, commit.Step) {
+			t.Errorf("%s strikes at the wrong steps", fault.Name)
+		}
+	}
+	steps := []namedStep{write, commit}
+	plan, _ := planRounds(steps, faults)
+	if first := keepFirst(plan, steps)[classRound]; len(first) != 1 || first[0].step != 1 {
+		t.Errorf("the first errors are %+v, and not one at the commit", first)
+	}
+}

@@ -19,7 +19,7 @@ const (
 )
 
 // mayRaise tells whether PostgreSQL can answer a step with an error. A session may end at any statement. A conflict, a deadlock and a cancellation need
-// a statement that works on rows, or a commit. A read-only transaction refuses only writes.
+// a statement that works on rows, or a commit, which may be known to meet neither of the first two. A read-only transaction refuses only writes.
 func mayRaise(code string, step schedule.Step) bool {
 	switch code {
 	case tooManyConnections:
@@ -28,13 +28,14 @@ func mayRaise(code string, step schedule.Step) bool {
 	default:
 		return true
 	}
+	atCommit := code == queryCanceled || code != readOnly && !step.Uncontested
 	if step.Kind == schedule.Commit {
-		return code != readOnly
+		return atCommit
 	}
 	return slices.ContainsFunc(statement.Parse(step.SQL).Statements, func(s statement.Statement) bool {
 		switch s.Kind {
 		case statement.Commit:
-			return code != readOnly
+			return atCommit
 		case statement.Rows, statement.Other:
 			return code != readOnly || step.Writes
 		}

@@ -36,6 +36,7 @@ func (s *session) Describe(sent *step.Step, snapshot bool) *step.Described {
 	if !counts {
 		return nil
 	}
+	shown.Uncontested = s.commitsFreely(native)
 	d := &step.Described{Step: shown, Work: work, Unfinished: native.Kind == pgwire.Flushed}
 	if hidesRace(native, *s.all.catalogOf(native)) {
 		d.Caveat = "a race inside this statement was not explored, because the simple protocol runs and commits it in one message: " +
@@ -50,6 +51,13 @@ func (s *session) Describe(sent *step.Step, snapshot bool) *step.Described {
 		}
 	}
 	return d
+}
+
+// commitsFreely reports whether the commit of the present transaction can lose no conflict. That needs READ COMMITTED,
+// and no constraint that it checks. The level of a transaction that began before the schedule is not known.
+func (s *session) commitsFreely(native *pgwire.Step) bool {
+	isKnown := s.inTx || native.TxStatus == 'I'
+	return isKnown && !s.snapshot && !s.all.snapshot.Load() && statement.DefersNothing(s.all.catalogOf(native))
 }
 
 func (s *session) Released(d *step.Described) {

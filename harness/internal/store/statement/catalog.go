@@ -25,6 +25,7 @@ type Catalog struct {
 	builtin   map[string]bool        // PostgreSQL's own functions; true for those that may have an effect
 	Snapshot  bool                   // transactions are above READ COMMITTED unless they say otherwise
 	deferred  []trigger
+	immediate bool // no constraint or trigger can be put off until the commit
 	watched   bool // there are event triggers, which run when tables are created
 }
 
@@ -197,6 +198,7 @@ func ReadCatalog(ctx context.Context, conn *pgx.Conn) (Catalog, error) {
 			c.functions[name] = append(c.functions[name], &function{schema: schema, language: other, body: text, trusted: flag})
 		}},
 		{deferredSQL, []any{&name, &other}, func() { c.deferred = append(c.deferred, trigger{name, other}) }},
+		{immediateSQL, []any{&flag}, func() { c.immediate = flag }},
 		{builtinSQL, []any{&name, &flag}, func() { c.builtin[name] = flag }},
 		{`SELECT EXISTS (SELECT FROM pg_event_trigger WHERE evtname <> 'idemstorm_capture')`, []any{&flag}, func() { c.watched = flag }},
 		{`SHOW default_transaction_isolation`, []any{&text}, func() { c.Snapshot = !strings.HasPrefix(text, "read") }},

@@ -82,3 +82,10 @@ type trigger struct{ name, function string }
 
 const deferredSQL = `SELECT DISTINCT tgname::text, proname::text FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
 WHERE tgdeferrable AND NOT tgisinternal ORDER BY 1, 2`
+
+// Deferrable keys have triggers too, which are internal.
+const immediateSQL = `SELECT NOT EXISTS (SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_namespace n ON n.oid = p.pronamespace
+WHERE tgdeferrable AND n.nspname NOT IN ('idemstorm_capture', 'idemstorm_snapshot'))`
+
+// DefersNothing reports whether it is known that no statement leaves work to its commit.
+func DefersNothing(c *Catalog) bool { return c.immediate }

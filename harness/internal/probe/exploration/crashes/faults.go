@@ -47,7 +47,7 @@ func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
 		if at < 0 {
 			return nil, fmt.Errorf("no fault %q; there are: %s", name, strings.Join(Faults(), ", "))
 		}
-		out = append(out, all[at])
+		out = append(out, explore.Named(all[at]))
 	}
 	return out, nil
 }

@@ -20,6 +20,8 @@ type Embedded interface {
 	WatchWrites(ctx context.Context) (stop func() ([]Write, error), err error)
 	// FailWrite makes each write of a kind fail until heal is called. heal is never nil.
 	FailWrite(ctx context.Context, w Write) (heal func() error, err error)
+	// SlowWrite is FailWrite for a write that succeeds, but takes some tenths of a second the first time.
+	SlowWrite(ctx context.Context, w Write) (heal func() error, err error)
 }
 
 // Write is a kind of statement to an embedded store.

@@ -245,6 +245,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 	if len(list) > known && len(r.Repeated) > 0 {
 		list[known].Places = cause.PlacesOfRepeated(r.Repeated, repeatedTables(r.Afterwards))
 	}
+	if len(list) > 0 && len(r.Inside) > 0 {
+		list[0].Places = cause.PlacesOfRepeated(r.Inside, nil)
+	}
 	return list
 }
 

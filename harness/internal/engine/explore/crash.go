@@ -161,6 +161,7 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	c.result.Took = time.Since(began)
 	if err == nil {
 		c.addSourceLines(ctx)
+		c.addLinesOfWrites(ctx)
 	}
 	return c.result, err
 }

@@ -40,7 +40,7 @@ func (c *crash) inside(stopped context.Context) error {
 		writes = slices.DeleteFunc(writes, func(w store.Write) bool { return slices.Contains(c.plan.done, nameOfWrite(w)) })
 		c.points += len(writes)
 		for _, w := range writes {
-			c.result.Steps = append(c.result.Steps, schedule.Step{Kind: schedule.Statement, Store: schedule.Other, SQL: w.String(), Form: w.String()})
+			c.result.Steps = append(c.result.Steps, stepOfWrite(w))
 			switch name := nameOfWrite(w); {
 			case stopped.Err() != nil:
 				c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", len(c.result.Points), c.points))
@@ -53,6 +53,10 @@ func (c *crash) inside(stopped context.Context) error {
 		}
 	}
 	return nil
+}
+
+func stepOfWrite(w store.Write) schedule.Step {
+	return schedule.Step{Kind: schedule.Statement, Store: schedule.Other, SQL: w.String(), Form: w.String()}
 }
 
 func nameOfWrite(w store.Write) string { return writeFails.Name + " " + w.String() }

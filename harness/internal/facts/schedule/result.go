@@ -46,6 +46,9 @@ type Result struct {
 	// Repeated are the steps of one request with their source lines, if a plain repetition does its work again.
 	Repeated []Step `json:"repeated,omitempty"`
 
+	// Inside are the writes behind a finding with their source lines, if they go to a store inside the service.
+	Inside []Step `json:"inside,omitempty"`
+
 	// Rounds says in a sentence what happens in each round, if Schedules counts rounds instead of a search.
 	Rounds string `json:"rounds,omitempty"`
 	// Likeliest says that only the likeliest races were played, and no bound was explored. A later stage plays the others.

@@ -13,7 +13,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-// No proxy sees the statements, so triggers in the test's copy of a database list its writes, and make one of them fail.
+// No proxy sees the statements, so triggers in the test's copy of a database list its writes, and make one of them fail
+// or take long.
 
 // ownName is that of the table which lists the writes. The names of the triggers begin with it.
 const ownName = "idemstorm_writes"
@@ -57,6 +58,18 @@ func (f *folder) WatchWrites(ctx context.Context) (stop func() ([]store.Write, e
 func (f *folder) FailWrite(ctx context.Context, w store.Write) (heal func() error, err error) {
 	heal = func() error { return with(context.WithoutCancel(ctx), w.Database, dropOwn) }
 	return heal, commitAll(ctx, w.Database, trigger(0, "BEFORE "+w.Verb, w.Table, overflow))
+}
+
+// countOnce keeps its statement busy, unless it has done so before. SQL has no sleep, and its clock stands still during a
+// statement.
+const countOnce = "INSERT INTO " + ownName + " SELECT (" +
+	"WITH RECURSIVE up (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM up WHERE n < 3000000) SELECT count(*) FROM up" +
+	") WHERE NOT EXISTS (SELECT 1 FROM " + ownName + ")"
+
+// SlowWrite implements store.Embedded.
+func (f *folder) SlowWrite(ctx context.Context, w store.Write) (heal func() error, err error) {
+	heal = func() error { return with(context.WithoutCancel(ctx), w.Database, dropOwn) }
+	return heal, commitAll(ctx, w.Database, "CREATE TABLE "+ownName+" (n)", trigger(0, "BEFORE "+w.Verb, w.Table, countOnce))
 }
 
 // writtenTables lists the tables of each database that the service has written, by its path.

@@ -61,6 +61,7 @@ func (x *Searcher) judged(ctx context.Context, scenario explore.Scenario, search
 	x.NoteResult(result.Violating+len(result.Afterwards), doubts, err)
 	if err == nil {
 		x.addSourceLines(ctx, scenario, result.Schedule)
+		x.addLinesOfWrites(ctx, scenario, &result)
 	}
 	return result, err
 }

@@ -20,6 +20,15 @@ func (x *Searcher) addSourceLines(ctx context.Context, scenario explore.Scenario
 	explore.AddSourceLines(ctx, x.Stage, scenario, found, x.afterLines(ctx, found.Outcome.Violated))
 }
 
+// addLinesOfWrites follows the judgement of a search or of some rounds.
+func (x *Searcher) addLinesOfWrites(ctx context.Context, scenario explore.Scenario, r *schedule.Result) {
+	violated := r.Afterwards
+	if r.Schedule != nil {
+		violated = slices.Concat(r.Schedule.Outcome.Violated, violated)
+	}
+	r.Inside = explore.WritesWithLines(ctx, x.Stage, scenario, violated, x.afterLines(ctx, violated))
+}
+
 // addLinesOfRetry finds the source lines of work that a plain repetition does again. Such a finding has no schedule.
 func (x *Searcher) addLinesOfRetry(ctx context.Context, r *schedule.Result) {
 	isRepeated := func(v schedule.Violation) bool { return v.Repeated }
@@ -29,6 +38,9 @@ func (x *Searcher) addLinesOfRetry(ctx context.Context, r *schedule.Result) {
 	scenario, err := x.Scenario()
 	if err == nil { // the finding is complete without lines
 		r.Repeated = explore.StepsWithLines(ctx, x.Stage, scenario, r.Afterwards, x.afterLines(ctx, r.Afterwards))
+	}
+	if err == nil && r.Inside == nil {
+		x.addLinesOfWrites(ctx, scenario, r)
 	}
 }
 

@@ -200,9 +200,9 @@ func OfJob(p CrashPlan, job *Job) CrashPlan {
 	return p
 }
 
-// noteNoSteps leaves the result open. If a store inside the service explains that, the caller says so.
+// noteNoSteps leaves the result open, unless a store inside the service explains that. It may answer a replay alone.
 func (c *crash) noteNoSteps() {
-	if !c.stage.hasEmbedded() || !c.stage.Stepless() {
+	if !c.stage.hasEmbedded() {
 		c.open("the request was answered without a statement, so there is no step to fail at")
 	}
 }

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -39,6 +40,7 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 	if len(e.LeftTo) > 0 {
 		e.Obstacles = append(e.Obstacles, duty.NoProgram)
 	}
+	e.IdleWorkers = t.idleWorkers(known)
 	e.EndsInSilence = known.Check != nil && !known.Check.Controls.Timing().Prompt()
 	if known.Explored != nil {
 		for _, job := range known.Explored.Stage.Jobs() {
@@ -47,6 +49,18 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 		}
 	}
 	return new(service.Redact(t.Target, e))
+}
+
+// idleWorkers lists those that have done nothing for the request, and may still do so. One that waits for the jobs of a
+// library can do so only with a timer.
+func (t *Test) idleWorkers(known calibration.Calibration) []string {
+	switch {
+	case known.Idle == nil:
+		return nil
+	case t.Scheduler || len(known.Timers()) > 0:
+		return slices.Concat(known.Idle.Unexplained, known.Idle.Queued)
+	}
+	return known.Idle.Unexplained
 }
 
 func (t *Test) obstacles(known calibration.Calibration) (all []duty.Obstacle) {

@@ -30,6 +30,9 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	if check := turn.Known.Check; check != nil && s.StrikesOnly(check.Unused) {
 		return leftOut("the service has sent nothing to the store that it strikes"), nil
 	}
+	if turn.Known.Idle != nil && s.StrikesOnly([]fault.Target{fault.Workers}) {
+		return leftOut("the request leaves no work to a worker"), nil
+	}
 	if kills(s) && keepsAllInMemory(turn) {
 		out := leftOut("the service keeps all its state in memory, so a kill ends its work together with its keys")
 		out.NotChecked = []string{"kills, since " + out.NotRun}

@@ -19,6 +19,7 @@ const (
 	AllDuties
 	Warnings
 	OtherSenders
+	IdleWorkers
 )
 
 // firstVersion is the only place that says what a version turns on.
@@ -41,6 +42,7 @@ var firstVersion = map[Feature]int{
 
 	Warnings:     6, // a wrong answer beside right data does not fail a test
 	OtherSenders: 6, // a number that acts as the key is sent with another sender
+	IdleWorkers:  6, // a request that leaves no work gets the short test, also beside workers and queues
 }
 
 // IsIn reports whether files of a version have the feature.

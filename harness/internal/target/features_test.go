@@ -12,7 +12,7 @@ func TestWhatEachVersionTurnsOn(t *testing.T) {
 		3: {Seal, ShortSleeps},
 		4: {ShortTest, Rewinds, GuidedSetup, Timers, AsksAboutRepeats},
 		5: {AllDuties},
-		6: {Warnings, OtherSenders},
+		6: {Warnings, OtherSenders, IdleWorkers},
 	}
 	var want []Feature
 	for version := 0; version <= Version; version++ { // a file without the field has 0

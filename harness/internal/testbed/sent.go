@@ -34,3 +34,6 @@ func HasSent(bed *Testbed) func() bool {
 		return sent != before
 	}
 }
+
+// Visits counts the connections to the servers from other processes of the service. Only the seal sees them.
+func Visits(bed *Testbed) int64 { return bed.network.Visits() }

@@ -49,7 +49,27 @@ func (r *round) settle(t *turn) {
 		}
 		r.stopAfter(t.index, "work was doubled or lost; --all goes on")
 	}
+	if why := t.Learned.OtherClients; why != "" {
+		r.withdrawAll(why)
+	}
 	r.announced = append(r.announced, t.Stage)
+}
+
+// withdrawAll ends the test as if its check had failed. No stage so far has been able to count its executions.
+func (r *round) withdrawAll(why string) {
+	const stops = "the check did not pass"
+	r.stopAfter(0, stops)
+	r.finished = finished{}
+	for _, t := range r.turns {
+		if !t.isFinal() || t.NotRun != "" {
+			continue
+		}
+		t.Stage = combined.Stage{Name: t.Name, Took: t.Took, Cost: t.Cost, NotRun: stops}
+		t.exit = verdict.ExitInconclusive
+	}
+	check := r.turns[0]
+	check.NotRun = ""
+	check.Ask(verdict.Question{Kind: verdict.Unfinished, Text: why})
 }
 
 // announce saves and shows a result.

@@ -175,6 +175,27 @@ func TestAllRoutesHaveOneTierBeforeAnyHasTheNext(t *testing.T) {
 	}
 }
 
+func TestAnotherClientWithdrawsWhatItsRouteHasShown(t *testing.T) {
+	const why = "take the load generator out"
+	var ran []string
+	scriptRoutes(t, func(_ context.Context, route string, turn probe.Turn, out *probe.Outcome) {
+		if route != "/a" {
+			return
+		}
+		ran = append(ran, turn.StageName)
+		if turn.StageName == probe.Explore {
+			out.Outcome.Find(result.Violation{Invariant: "someone-succeeds", Minor: true})
+		}
+		if turn.StageName == probe.CrashPoints {
+			turn.Learn(calibration.Calibration{OtherClients: why})
+		}
+	}, "check", combined.Kills, probe.CrashPoints, probe.Explore)
+	got := runRoutes(t.Context(), t, Options{}).Judge()
+	if len(ran) != 3 || got.Exit != verdict.ExitInconclusive || len(got.Findings) > 0 || got.Questions[0].Text != why {
+		t.Errorf("ran %v, with the verdict %+v", ran, got)
+	}
+}
+
 func TestARouteKeepsOneExplorationAndOnlyUntilItsEnd(t *testing.T) {
 	var explored []weak.Pointer[calibration.Explored]
 	kept := map[string]int{}

@@ -43,12 +43,15 @@ type Calibration struct {
 	Proved []string
 
 	// The searches for orders find these.
-	Explored        *Explored // nil before the first schedule
-	OrderedAll      bool      // the search among duplicates has passed, and no work lies outside its steps
-	InProgress      []string  // see contract.Meanings
-	KeepsWaiting    bool      // a duplicate was told to wait
-	RepeatsError    bool      // the error that a repetition gets has outlasted the time of a recovery
-	LastingRefusals []string  // answers that a key has kept after its success
+	Explored        *Explored  // nil before the first schedule
+	Idle            *jobs.Idle // nil unless the request leaves no work to the workers and queues of its service
+	WatchedVisitors bool       // see measure.WatchVisitors
+	OtherClients    string     // says that they send the same request, so that no execution can be counted
+	OrderedAll      bool       // the search among duplicates has passed, and no work lies outside its steps
+	InProgress      []string   // see contract.Meanings
+	KeepsWaiting    bool       // a duplicate was told to wait
+	RepeatsError    bool       // the error that a repetition gets has outlasted the time of a recovery
+	LastingRefusals []string   // answers that a key has kept after its success
 
 	// HasLimit says that two different requests have raced with room for one.
 	HasLimit bool
@@ -139,6 +142,9 @@ func (c Calibration) With(news Calibration) Calibration {
 		LosesSetup:    c.LosesSetup || news.LosesSetup,
 
 		Explored:        cmp.Or(c.Explored, news.Explored),
+		Idle:            cmp.Or(c.Idle, news.Idle),
+		WatchedVisitors: c.WatchedVisitors || news.WatchedVisitors,
+		OtherClients:    cmp.Or(c.OtherClients, news.OtherClients),
 		OrderedAll:      c.OrderedAll || news.OrderedAll,
 		InProgress:      union(c.InProgress, news.InProgress),
 		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,

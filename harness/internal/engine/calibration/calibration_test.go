@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
@@ -18,7 +19,7 @@ func TestNoFieldIsLostWhenCalibrationsAreJoined(t *testing.T) {
 		Explored: &Explored{}, OrderedAll: true, InProgress: []string{"b"}, LastingRefusals: []string{"c"},
 		Takeover: time.Second, ClaimsAge: true, KeepsWaiting: true, Recovered: time.Second, StruckAll: true, LosesSetup: true,
 		Proved: []string{"d"}, Struck: []string{"e"}, StruckWork: []Sender{{}}, LeftOpen: true, WaitedInVain: true, ClaimLasts: time.Second,
-		RepeatsError: true, HasLimit: true,
+		RepeatsError: true, HasLimit: true, Idle: &jobs.Idle{}, WatchedVisitors: true, OtherClients: "f",
 	}
 	for field, value := range reflect.ValueOf(full).Fields() {
 		if value.IsZero() {

@@ -50,6 +50,17 @@ func (c Set) LateModel() *effect.Model {
 	return effect.Classify(c.facts)
 }
 
+// QueuesNothing reports whether there are controls, and none has added a job or sent a message to the service itself.
+func (c Set) QueuesNothing() bool {
+	model := effect.Classify(c.facts)
+	queues := func(change effect.Change) bool {
+		return model.IsJobRecord(change) && change.Old == nil || slices.Contains(c.facts.Declared.OwnQueues, change.Table)
+	}
+	return len(c.facts.Controls) > 0 && !slices.ContainsFunc(c.facts.Controls, func(w effect.Window) bool {
+		return w.Kind == effect.Fresh && slices.ContainsFunc(w.Changes, queues)
+	})
+}
+
 // Compared is what the controls show by themselves.
 func (c Set) Compared() effect.Comparison { return effect.Classify(c.facts).Controls() }
 

@@ -33,6 +33,7 @@ func (j *Job) hasLibrary() bool { return j.Queue != "" && !j.Consumes }
 
 // passLibraryStep notes such a step. It waits while its process must take no job.
 func (j *jobs) passLibraryStep(ctx context.Context, p *Process, s sighting) {
+	j.libraries.Load().NoteClient(p.kind, true)
 	for held := true; held && ctx.Err() == nil; {
 		j.mu.Lock()
 		changed := j.changed

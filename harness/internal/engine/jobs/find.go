@@ -90,7 +90,11 @@ func (c *Control) awaitMissedWork(ctx context.Context, probe explore.Probe, usua
 	c.stage.PauseJobs(ctx)
 	defer c.stage.ResumeJobs()
 	windows.Begin(ctx)
-	if !probe.Send(ctx) || !lacks() {
+	if !probe.Send(ctx) {
+		return false, ctx.Err()
+	}
+	if !lacks() {
+		c.found.doneAtAnswer = o.Active()
 		return false, ctx.Err()
 	}
 	c.work.Await(ctx, wait.While(lacks, workerStarts))

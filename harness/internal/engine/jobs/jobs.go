@@ -41,6 +41,9 @@ type Found struct {
 	stage      *explore.Stage // knows the steps of the jobs
 	unordered  string         // why the jobs cannot be paused; "" if they can
 	setupWorks bool           // setup requests leave work to the jobs
+
+	doneAtAnswer bool  // a request has made all its usual changes while the jobs were paused
+	idle         *Idle // see FindIdle
 }
 
 // New returns a control under which the jobs run freely until Hold.
@@ -78,6 +81,7 @@ func (c *Control) Found() Found { return c.found }
 func (c *Control) Adopt(ctx context.Context, known Found) error {
 	err := c.work.Await(ctx, wait.Settled())
 	c.found.unordered, c.found.setupWorks = known.unordered, known.setupWorks
+	c.found.idle = known.idle
 	c.work.ExpectSetupJobs(known.setupWorks)
 	if known.stage.OrdersJobs() || known.stage.HasBackground() {
 		explore.Adopt(c.stage, known.stage, explore.OfJobs)
@@ -92,7 +96,7 @@ func (c *Control) LosesWithWorker(job *explore.Job) bool { return c.work.LosesWi
 // in any stage, and are a question already.
 func (c *Control) ReachesJobs() bool {
 	neverRun := !c.work.Profile().DeclaresOtherWork() && c.bed.Attached().Jobs.NoWorker()
-	return c.found.unordered == "" && (c.paused() || !c.work.Profile().DeclaresWork() || neverRun)
+	return c.found.unordered == "" && (c.paused() || !c.work.Profile().DeclaresWork() || neverRun || c.found.idle != nil)
 }
 
 // Processes lists the processes whose steps are part of an operation.

@@ -49,6 +49,8 @@ type Execution struct {
 
 	LeftTo []string `json:"left_to,omitempty"` // the workers that cannot run; any of its changes may be work for them
 
+	IdleWorkers []string `json:"idle_workers,omitempty"` // they have done nothing for it, and may only be slow
+
 	EndsInSilence bool `json:"ends_in_silence,omitempty"` // work follows the answer, and no queue shows its end
 
 	Outwaits bool `json:"-"` // a duplicate polls for the first request, and no stage has seen it give up
@@ -92,6 +94,7 @@ type Duty struct {
 	isGap   bool
 	sawHarm bool
 	asks    string // in place of the usual question
+	isIdle  bool   // see dutyOfIdle
 }
 
 // Status says what has become of a duty.
@@ -136,6 +139,9 @@ func Of(e Execution) (duties []Duty) {
 	shared := e.sharedTable()
 	add(shared != "", Pair, "compete", "another request on its row of "+shared)
 	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "the work of its timers")
+	if once && len(e.IdleWorkers) > 0 {
+		duties = append(duties, dutyOfIdle(e.IdleWorkers))
+	}
 	return append(duties, e.dutiesOfGaps()...)
 }
 
@@ -152,6 +158,9 @@ func (d Duty) WhyOpen() string {
 
 // Question says what would close an open duty.
 func (d Duty) Question() result.Question {
+	if d.isIdle {
+		return d.askAboutIdle()
+	}
 	if d.doubled {
 		return result.Question{
 			Kind:  result.OpenDuty,

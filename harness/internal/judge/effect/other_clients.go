@@ -1,6 +1,19 @@
 package effect
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
+
+// AboutOtherClients is the line for the user if CallsOfOtherClients finds some; otherwise "".
+func AboutOtherClients(f Facts) string {
+	calls := CallsOfOtherClients(f.Controls)
+	if len(calls) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the service adds the rows of this %s and calls %s also while the test sends none, so its executions cannot be counted. "+
+		"Take the load generator, or any other client, out of your start command", f.Declared.Words().Request, calls[0])
+}
 
 // CallsOfOtherClients lists the calls of a request that the service also makes while the test sends nothing, together
 // with new rows in each table to which the request adds some. Another client then sends such requests, as a load

@@ -38,6 +38,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	timers := measure.Timers(c.ops)
 	learner.HasTimers = c.scheduler || timers.FireWithin() > 0
 	learner.Experiment(ctx, c.Client)
+	measure.WatchVisitors(ctx, c.ops)
 	if c.noteScarce(o.Facts().Controls) {
 		return nil
 	}
@@ -54,9 +55,8 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		c.failed, c.refused, c.whyRefused = true, &refusal{target: c.Target}, why
 		return nil
 	}
-	if calls := effect.CallsOfOtherClients(o.Facts().Controls); len(calls) > 0 {
-		c.addFailure("the service adds the rows of this %s and calls %s also while the test sends none, so its executions cannot be counted. "+
-			"Take the load generator, or any other client, out of your start command", c.Target.Words().Request, calls[0])
+	if why := effect.AboutOtherClients(o.Facts()); why != "" {
+		c.addFailure("%s", why)
 		return nil
 	}
 	if does := o.Model().OneRequest(); len(does) > 0 {

@@ -37,6 +37,7 @@ type Memory struct {
 	counted  []string          // names of the libraries whose records are the evidence
 	attended map[string]bool   // by queue; false if no worker has taken its first job
 	later    map[string]bool   // queues with jobs that are due after the test
+	clients  map[string]bool   // by kind of process; see NoteClient
 	errors   map[string]string // by script; "" once it has worked
 	longest  time.Duration     // that a job has run and ended
 	unleased bool              // a job was at work, and its library did not show it
@@ -73,7 +74,7 @@ func NewTracker(libraries []Library, evidence string, stores func(driver string)
 	defer known.mu.Unlock()
 	if known.errors == nil {
 		known.attended, known.later, known.errors = map[string]bool{}, map[string]bool{}, map[string]string{}
-		known.unsupported = map[string]string{}
+		known.unsupported, known.clients = map[string]string{}, map[string]bool{}
 	}
 	return &Tracker{libraries: libraries, evidence: evidence, stores: stores, known: known, queues: map[string]queue{}}
 }

@@ -79,8 +79,10 @@ func (s *Space) noteListen(c *caller) {
 	case *unix.SockaddrUnix:
 		s.network.noteSocket(s.view, c.call.Abs(at.Name))
 	case *unix.SockaddrInet4:
+		s.listenedBy.Store(at.Port, c.pid())
 		s.noteListener(netip.AddrPortFrom(reachable(netip.AddrFrom4(at.Addr), false), uint16(at.Port)))
 	case *unix.SockaddrInet6:
+		s.listenedBy.Store(at.Port, c.pid())
 		only, _ := unix.GetsockoptInt(c.fd, unix.IPPROTO_IPV6, unix.IPV6_V6ONLY)
 		s.noteListener(netip.AddrPortFrom(reachable(netip.AddrFrom16(at.Addr).Unmap(), only != 0), uint16(at.Port)))
 	}

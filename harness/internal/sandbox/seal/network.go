@@ -57,6 +57,7 @@ type Network struct {
 	names  names
 	files  files
 	ready  atomic.Bool
+	visits atomic.Int64
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc

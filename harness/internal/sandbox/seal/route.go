@@ -19,6 +19,7 @@ func (s *Space) routeTCP(c *caller, to netip.AddrPort) {
 	local := d.Host == Localhost
 	switch {
 	case local && d.Port == s.Port() && s.who != Recorded:
+		s.noteVisit(d)
 		d.proceed()
 	case s.network.watch.Owns(d.Addr()):
 		d.NoteStore()
@@ -56,6 +57,7 @@ func (s *Space) answerWithin(d *Dial) (answered bool) {
 			continue // a server that asks whether its own port is free must not find another replica
 		}
 		if conn, err := other.DialPort(d.Context(), d.Port); err == nil {
+			other.noteVisit(d)
 			d.Relay(d.Context(), conn)
 			return true
 		}

@@ -31,6 +31,8 @@ type Space struct {
 	usesStore atomic.Bool // see Listener.UsesStore
 	trace     atomic.Pointer[Trace]
 
+	listenedBy sync.Map // the id of a process, by port
+
 	mu        sync.Mutex
 	listeners map[int]netip.Addr // by port: an address that has led to a listener of the service
 	entrance  net.Listener       // see Publish

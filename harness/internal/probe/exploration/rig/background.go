@@ -4,17 +4,24 @@ import (
 	"context"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // findBackground is FindJobs with the usual request.
 func (x *Rig) findBackground(ctx context.Context) error {
 	var c explore.Case
-	return x.FindJobs(ctx, x.checked().LateModel, explore.Probe{
+	err := x.FindJobs(ctx, x.checked().LateModel, explore.Probe{
 		Prepare: x.prepareCase(&c),
 		Send:    func(ctx context.Context) bool { return x.Ask(ctx, x.Clients[0], c).Status != 0 },
 	})
+	if err == nil && target.Has(x.Bed.Target, target.IdleWorkers) && x.Ops.Traits().DeclaresWork && x.checked().QueuesNothing() {
+		x.Jobs.FindIdle(ctx, x.checked().Prompt())
+		x.Learn(calibration.Calibration{Idle: x.Jobs.Found().Idle()})
+	}
+	return err
 }
 
 // FindJobs takes the jobs of an earlier exploration, or looks for them with a probe.

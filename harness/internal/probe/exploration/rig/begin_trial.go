@@ -21,6 +21,9 @@ func (x *Rig) BeginTrial(ctx context.Context) (c explore.Case, err error) {
 	if err := x.Keeper.Ready(ctx); err != nil {
 		return c, err
 	}
+	if err := x.checkAlone(ctx); err != nil {
+		return c, err
+	}
 	if err := x.checkStillExecutes(ctx); err != nil {
 		return c, err
 	}

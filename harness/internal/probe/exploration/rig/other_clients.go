@@ -1,0 +1,27 @@
+package rig
+
+import (
+	"context"
+	"errors"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// checkAlone precedes each trial, also the replay of a finding. It fails once another client is seen to send the same
+// request, which it may begin to do long after the check.
+func (x *Rig) checkAlone(ctx context.Context) error {
+	if !x.Observer.Active() {
+		return nil
+	}
+	if !x.Known.Snapshot().WatchedVisitors && measure.WatchVisitors(ctx, x.Ops) {
+		x.Learn(calibration.Calibration{WatchedVisitors: true})
+	}
+	why := effect.AboutOtherClients(x.Observer.Facts())
+	if why == "" {
+		return nil
+	}
+	x.Learn(calibration.Calibration{OtherClients: why})
+	return errors.New(why)
+}

@@ -73,6 +73,14 @@ cases:
     run: idemstorm test "<source>" --schema=schema.sql --downloads=false -- node -r ./visitor.js server.js
     exit: 5
     says: Take the load generator
+  - name: a load generator may begin after the check
+    sets: rules
+    env: {BROKEN: "", AFTER_FEES: 10}
+    with: {curl: "curl localhost:3000/fees -H Idempotency-Key:1 --json {}"}
+    run: idemstorm test "<source>" --schema=schema.sql --downloads=false -- sh -c "node visitor.js & exec node server.js"
+    exit: 5
+    says: Take the load generator
+    lacks: Recommended
   - name: two steps that take the same books are asked about
     env: {BROKEN: ""}
     with: {source: --record=node flows.js loan, books: '["shelves.books for one row of loans"]'}

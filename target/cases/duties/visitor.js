@@ -1,9 +1,16 @@
-// A load generator that starts with the server, and pays a new fee five times a second.
+// A load generator, which pays a new fee five times a second. With AFTER_FEES, it begins once there are so many.
 const { randomUUID } = require('node:crypto');
+const { Pool } = require('pg');
 
-function pay() {
+const { AFTER_FEES, DATABASE_URL, PORT } = process.env;
+const ignore = () => {};
+const pool = new Pool({ connectionString: DATABASE_URL }).on('error', ignore);
+let begun = !AFTER_FEES;
+
+async function pay() {
+  begun ||= (await pool.query('SELECT FROM fees')).rowCount >= Number(AFTER_FEES);
   const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() };
-  fetch(`http://127.0.0.1:${process.env.PORT}/fees`, { method: 'POST', headers, body: '{}' }).catch(() => {});
+  if (begun) await fetch(`http://127.0.0.1:${PORT}/fees`, { method: 'POST', headers, body: '{}' });
 }
 
-setInterval(pay, 200);
+setInterval(() => pay().catch(ignore), 200);

@@ -273,9 +273,6 @@ type ExplorationFacts struct {
 
 // JudgeExploration judges what no single schedule shows.
 func JudgeExploration(f ExplorationFacts) (j Judgement) {
-	if f.Effects != nil && effect.AboutOtherClients(*f.Effects) != "" {
-		return Judgement{Open: []string{effect.AboutOtherClients(*f.Effects)}}
-	}
 	w := f.Contract.Words()
 	for _, q := range f.Always {
 		j.violate(always.ID, fmt.Sprintf(

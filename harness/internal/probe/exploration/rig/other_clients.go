@@ -7,12 +7,14 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // checkAlone precedes each trial, also the replay of a finding. It fails once another client is seen to send the same
-// request, which it may begin to do long after the check.
+// request, which it may begin to do long after the check. Without a visit, the same changes may be those of a job that a
+// fault has set off.
 func (x *Rig) checkAlone(ctx context.Context) error {
-	if !x.Observer.Active() {
+	if !x.Observer.Active() || testbed.Visits(x.Bed) == 0 {
 		return nil
 	}
 	if !x.Known.Snapshot().WatchedVisitors && measure.WatchVisitors(ctx, x.Ops) {

@@ -77,7 +77,7 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 			err = ctx.Err()
 		}
 		_ = os.RemoveAll(home)
-		return "", fmt.Errorf("%s create %s: %w: %s", filepath.Base(program), name, err, lastLine(out))
+		return "", fmt.Errorf("%s create %s: %w: %s", filepath.Base(program), name, err, reasonIn(out))
 	}
 	if err := os.WriteFile(whole, nil, 0o644); err != nil {
 		return "", fmt.Errorf("complete the installation: %w", err)
@@ -85,7 +85,13 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 	return filepath.Join(home, "bin"), nil
 }
 
-func lastLine(out []byte) string {
-	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	return strings.TrimSpace(lines[len(lines)-1])
+// reasonIn is the last line of an output. After a line that begins with "critical", micromamba only gives advice.
+func reasonIn(out []byte) string {
+	text := strings.TrimSpace(string(out))
+	if _, reason, found := strings.Cut(text, "critical libmamba "); found {
+		first, rest, _ := strings.Cut(reason, "\n")
+		second, _, _ := strings.Cut(rest, "\n")
+		return strings.Join(strings.Fields(first+" "+second), " ")
+	}
+	return text[strings.LastIndex(text, "\n")+1:]
 }

@@ -44,6 +44,10 @@ func TestAFailedInstallationLeavesNothing(t *testing.T) {
 	if _, err := Install(t.Context(), cache, "server=1"); err == nil || !strings.HasSuffix(err.Error(), "no such package") {
 		t.Errorf("got %v", err)
 	}
+	fake(t, `printf 'critical libmamba Errors:\n    no network\n    Please report it\n'; exit 1`)
+	if _, err := Install(t.Context(), cache, "server=1"); err == nil || !strings.HasSuffix(err.Error(), ": Errors: no network") {
+		t.Errorf("got %v", err)
+	}
 	fake(t, "")
 	if _, err := Install(t.Context(), cache, "server=1"); !errors.Is(err, ErrNoInstaller) {
 		t.Errorf("got %v", err)

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -79,7 +80,7 @@ func objectVariants(o history.Operation) []history.Operation {
 	body := string(o.Body)
 	return []history.Operation{
 		same(o, "byte for byte", body),
-		same(o, "white space", " \n"+strings.NewReplacer("{", "{ ", "}", "\t}", ":", " :\r\n ").Replace(body)+"\n"),
+		same(o, "white space", spacedOut(body)),
 		same(o, "key order", reverseMembers(body)),
 		other(o, "not JSON", strings.TrimSuffix(body, "}")),
 		other(o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
@@ -87,6 +88,15 @@ func objectVariants(o history.Operation) []history.Operation {
 		other(o, "null", "null"),
 		other(o, "array", "["+body+"]"),
 	}
+}
+
+// stringOrSign matches a whole JSON string, or a sign outside one.
+var stringOrSign = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[{}:]`)
+
+// spacedOut adds white space to a JSON text. Its strings stay as they are.
+func spacedOut(body string) string {
+	spaced := map[string]string{"{": "{ ", "}": "\t}", ":": " :\r\n "}
+	return " \n" + stringOrSign.ReplaceAllStringFunc(body, func(found string) string { return cmp.Or(spaced[found], found) }) + "\n"
 }
 
 // same is o in another spelling of the same request.

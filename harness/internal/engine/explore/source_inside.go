@@ -27,7 +27,7 @@ func WritesWithLines(ctx context.Context, s *Stage, scenario Scenario, violated 
 			tables = append(tables, v.Witness.Rows[0].Table)
 		}
 	}
-	if len(violated) == 0 || !s.hasEmbedded() || !s.lines.canWatch(ctx) {
+	if len(violated) == 0 || scenario.Actors[0].Act == nil || !s.hasEmbedded() || !s.lines.canWatch(ctx) {
 		return nil
 	}
 	defer s.lines.announceIfSlow(violated)()

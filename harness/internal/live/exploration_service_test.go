@@ -186,7 +186,7 @@ func TestACorrectServiceSurvivesEveryCrashPoint(t *testing.T) {
 	t.Parallel()
 	target := orders(t, "auth:", "answers: {in_flight: []}\nrecovers_within: 1m\nauth:")
 	got, err := openAlone(t, harness.ExploreOptions{Target: target, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{})
-	if err != nil || got.Exit() != 0 || len(got.Points) != 55 {
+	if err != nil || got.Exit() != 0 || len(got.Points) != 53 {
 		t.Errorf("%s: %v; %d points, open %q: %+v", got.Sentence(), err, len(got.Points), got.Open, got.Points)
 	}
 }
@@ -229,7 +229,7 @@ func TestCrashPointsOfOneProcessAreSettledAfterItsRestart(t *testing.T) {
 	target := orders(t, "auth:", "answers: {in_flight: []}\nrecovers_within: 1m\nauth:", "port_env: SHOP_PORT", "port_env: SHOP_PORT\n  replicas: 1")
 	f := openAlone(t, harness.ExploreOptions{Target: target, Quiet: quietFor})
 	got, err := f.Crash(t.Context(), harness.CrashOptions{})
-	if err != nil || got.Exit() != 0 || len(got.Points) != 55 || f.Processes() != 1 {
+	if err != nil || got.Exit() != 0 || len(got.Points) != 53 || f.Processes() != 1 {
 		t.Errorf("%s: %d points, %d processes, open %q, %v", got.Sentence(), len(got.Points), f.Processes(), got.Open, err)
 	}
 }

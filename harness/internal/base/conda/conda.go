@@ -85,7 +85,7 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 	return filepath.Join(home, "bin"), nil
 }
 
-// reasonIn is the last line of an output. After a line that begins with "critical", micromamba only gives advice.
+// reasonIn returns the critical error of micromamba, without the advice that follows it. Otherwise it returns the last line.
 func reasonIn(out []byte) string {
 	text := strings.TrimSpace(string(out))
 	if _, reason, found := strings.Cut(text, "critical libmamba "); found {

@@ -93,7 +93,7 @@ func (l *routeLoop) takeTurns(ctx context.Context, turns []*routeTurn, b *board)
 	for i, turn := range turns {
 		turn.Timers = places[i]
 		b.notePairs(&turn.routeFile)
-		if turn.of.mayBeIdle && turn.of.NotTested == "" && !l.setup.scheduler { // its timers would begin late
+		if turn.of.mayBeIdle && turn.of.NotTested == "" && !l.setup.scheduler { // a scheduler needs all routes early
 			turn.firstTier = combined.Rest
 			b.set(turn.of.Route, notReached(combined.Rest))
 		}

@@ -64,7 +64,7 @@ func (f Fault) possible(n int, step schedule.Step) bool {
 	return drivers.CanRaise(f.Action.Code, step)
 }
 
-// Named returns a fault that the user has asked for. It also strikes where only other settings of its store raise it.
+// Named returns a fault that the user has asked for. It also strikes a commit that can lose no conflict.
 func Named(f Fault) Fault {
 	f.named = true
 	return f
@@ -200,7 +200,7 @@ func OfJob(p CrashPlan, job *Job) CrashPlan {
 	return p
 }
 
-// noteNoSteps leaves the result open, unless a store inside the service explains that. It may answer a replay alone.
+// noteNoSteps leaves the result open, unless the service has a store inside itself, whose statements are no steps.
 func (c *crash) noteNoSteps() {
 	if !c.stage.hasEmbedded() {
 		c.open("the request was answered without a statement, so there is no step to fail at")

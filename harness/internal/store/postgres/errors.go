@@ -19,7 +19,7 @@ const (
 )
 
 // mayRaise tells whether PostgreSQL can answer a step with an error. A session may end at any statement. A conflict, a deadlock and a cancellation need
-// a statement that works on rows, or a commit, which may be known to meet neither of the first two. A read-only transaction refuses only writes.
+// a statement that works on rows, or a commit. An uncontested commit can only be cancelled. A read-only transaction refuses only writes.
 func mayRaise(code string, step schedule.Step) bool {
 	switch code {
 	case tooManyConnections:

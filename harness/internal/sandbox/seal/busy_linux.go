@@ -3,10 +3,12 @@ package seal
 import (
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 )
 
@@ -29,6 +31,29 @@ func isBusy(group, except int) bool {
 		}
 	}
 	return false
+}
+
+// hasBackground says whether a group has a process that runs beside that of a thread: neither has started the other.
+func hasBackground(group, thread int) bool {
+	own := lineageOf(thread)
+	return len(own) > 0 && slices.ContainsFunc(process.TreeOf(group).PIDs, func(pid int) bool {
+		return !slices.Contains(own, pid) && !slices.Contains(lineageOf(pid), own[0])
+	})
+}
+
+// lineageOf lists the process of a thread, then its parent, and so on. It stops at a process that has ended.
+func lineageOf(thread int) (pids []int) {
+	for thread > 0 && !slices.Contains(pids, thread) {
+		p, _ := procfs.NewProc(thread) // its error comes again below
+		status, noStatus := p.NewStatus()
+		stat, noStat := p.Stat()
+		if noStatus != nil || noStat != nil {
+			break
+		}
+		pids = append(pids, status.TGID)
+		thread = stat.PPID
+	}
+	return pids
 }
 
 // Processes lists those of the service that run in the space, also if they have left their process group.

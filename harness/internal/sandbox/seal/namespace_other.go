@@ -35,6 +35,7 @@ func (*caller) proceed()                  {}
 func (*caller) refuse()                   {}
 func (*caller) pid() int                  { return 0 }
 func isBusy(int, int) bool                { return false }
+func hasBackground(int, int) bool         { return false }
 
 // IsBusy is false: only Linux shows whether a process group is at work.
 func IsBusy(int) bool { return false }

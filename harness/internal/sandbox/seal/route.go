@@ -5,9 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"strings"
-	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 )
 
@@ -63,29 +61,6 @@ func (s *Space) answerWithin(d *Dial) (answered bool) {
 		}
 	}
 	return answered
-}
-
-// listenerWithin bounds the wait for a server that a start script has just put into the background.
-const listenerWithin = 5 * time.Second
-
-// awaitListener holds the first dial to a port during the start, for as long as other processes of the space are at work.
-// One of them may be about to listen there, and the testbed must not answer in its place. It reports whether it has waited.
-func (s *Space) awaitListener(d *Dial) (waited bool) {
-	if _, again := s.awaited.LoadOrStore(d.Port, true); again || s.network.ready.Load() {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(d.Context(), listenerWithin)
-	defer cancel()
-	const looks = 4 // a process at work also sleeps now and then
-	idle := 0
-	_ = process.Poll(ctx, nil, func() bool { // after the time, the testbed answers
-		if idle++; isBusy(int(s.group.Load()), d.caller.pid()) {
-			idle = 0
-		}
-		_, listens := s.listenerAt(d.Port)
-		return listens || idle >= looks
-	})
-	return true
 }
 
 // routeUnix answers a connect call to a Unix socket. Files belong to no network, so the namespace does not stop it.

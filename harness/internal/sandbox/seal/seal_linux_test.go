@@ -49,6 +49,17 @@ func obey(verb, argument string) (string, error) {
 		child.Stdin = strings.NewReader(argument + "\n")
 		out, err := child.Output()
 		return string(out), err
+	case "background": // a process that rests before it obeys, and then stays
+		child := exec.Command(os.Args[0])
+		in, _ := child.StdinPipe()
+		child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		err := child.Start()
+		_, _ = io.WriteString(in, "rest 300ms\n"+argument+"\nrest 1m\n")
+		return "runs", err
+	case "rest":
+		length, err := time.ParseDuration(argument)
+		time.Sleep(length)
+		return "", err
 	case "read":
 		text, err := os.ReadFile(argument)
 		return string(text), err
@@ -235,6 +246,12 @@ func TestTheProcessesOfAServiceReachEachOther(t *testing.T) {
 	worker("unix "+socket, "the service got hello")
 	replica("tcp localhost:9000", "the service got hello")
 	replica("tcp localhost:3000", refused) // its own port is free
+}
+
+func TestAMigrationScriptReachesTheServerThatItHasStarted(t *testing.T) {
+	script := startPuppet(t, open(t, func(*Dial) {}), Command)
+	script("background listen tcp 127.0.0.1:3069", "runs")
+	script("child tcp localhost:3069", "the service got hello")
 }
 
 func TestFilesAndVariablesChangeOnlyInside(t *testing.T) {

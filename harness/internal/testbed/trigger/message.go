@@ -191,7 +191,7 @@ func (g *gateway) deliver(ctx context.Context, m store.Message) (store.Settlemen
 		defer stop()
 		s, err := b.Deliver(ctx, g.Number, m)
 		if s.Fate == store.Acknowledged {
-			g.afterwork.await(ctx, activity)
+			g.afterwork.await(ctx, activity, g.turns.look)
 			g.noteDatabase()
 		}
 		if activity.Premature() {

@@ -205,11 +205,14 @@ func (t Target) newReplica(who seal.Process, field string, a Addresses, log stri
 func LogPath(dir string, n int) string { return filepath.Join(dir, fmt.Sprintf("server-%d.log", n)) }
 
 // Name names the process in reports.
-func (r *Replica) Name() string {
+func (r *Replica) Name() string { return fmt.Sprintf("%s %d", KindOf(r), r.Number) }
+
+// KindOf is the name of a process without its number: "server", or the name of a companion.
+func KindOf(r *Replica) string {
 	if _, name, is := strings.Cut(r.field, "."); is {
-		return fmt.Sprintf("%s %d", name, r.Number)
+		return name
 	}
-	return fmt.Sprintf("server %d", r.Number)
+	return "server"
 }
 
 // Log is the file that takes the output of the process.

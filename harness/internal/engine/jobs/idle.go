@@ -3,11 +3,11 @@ package jobs
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // This file is about a request that leaves no work, in a service with workers or queues for other requests.
@@ -45,8 +45,7 @@ func (f Found) Idle() *Idle { return f.idle }
 
 func (c *Control) kindsOfWorkers() (kinds []string) {
 	for _, companion := range c.bed.Companions {
-		kind, _, _ := strings.Cut(companion.Name(), " ")
-		if !slices.Contains(kinds, kind) {
+		if kind := target.KindOf(companion); !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}

@@ -94,7 +94,7 @@ type Duty struct {
 	isGap   bool
 	sawHarm bool
 	asks    string // in place of the usual question
-	isIdle  bool   // see dutyOfIdle
+	waiver  string // when to leave it untested, in place of the usual condition
 }
 
 // Status says what has become of a duty.
@@ -158,9 +158,6 @@ func (d Duty) WhyOpen() string {
 
 // Question says what would close an open duty.
 func (d Duty) Question() result.Question {
-	if d.isIdle {
-		return d.askAboutIdle()
-	}
 	if d.doubled {
 		return result.Question{
 			Kind:  result.OpenDuty,
@@ -175,6 +172,6 @@ func (d Duty) Question() result.Question {
 	return result.Question{
 		Kind:  result.OpenDuty,
 		Text:  cmp.Or(d.asks, text),
-		Fixes: []result.Fix{{If: "you need no verdict on that", Field: result.FieldUntested, Value: string(d.Kind), List: true}},
+		Fixes: []result.Fix{{If: cmp.Or(d.waiver, "you need no verdict on that"), Field: result.FieldUntested, Value: string(d.Kind), List: true}},
 	}
 }

@@ -2,11 +2,11 @@ package rig
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // ServerKind is the kind of the processes that get requests.
@@ -26,8 +26,7 @@ func (x *system) addProcesses() map[int]*explore.Process {
 		all[n] = x.Stage.Process(fmt.Sprintf("%s %d", ServerKind, n), ServerKind, owner)
 	}
 	for i, c := range x.Bed.Companions {
-		kind, _, _ := strings.Cut(c.Name(), " ")
-		all[-1-i] = x.Stage.Process(c.Name(), kind, explore.Unowned)
+		all[-1-i] = x.Stage.Process(c.Name(), target.KindOf(c), explore.Unowned)
 	}
 	return all
 }

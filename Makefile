@@ -48,6 +48,7 @@ test-all: vet ## lint, and all other tests of CI; installs missing servers
 	@bash cmd/scripts/need-axe
 	@rm -f $(NOT_RUN)
 	@$(MAKE) --no-print-directory -j2 live-tests alongside
+	@$(MAKE) --no-print-directory alone
 	@$(MAKE) --no-print-directory not-run
 
 .PHONY: check

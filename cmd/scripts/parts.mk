@@ -21,6 +21,9 @@ QUICK := ./harness/internal/quick
 GUARD_OF_NAMES := ./cmd/internal/apiguard
 GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyTheLoopRunsAStage
 
+# These tests send load, and expect a verdict that a busy machine does not give. They run when all others have ended.
+ALONE := ^(TestTheREADMEShowsWhatItsCommandsPrint|TestAnUnknownAnswerIsOneQuestionWithTheMeaningThatItsKeysShow)$$
+
 # Removes packages from a list of import paths.
 without = grep -vxFf <($(GO) list -e $(1))
 
@@ -65,7 +68,11 @@ not-run:
 
 .PHONY: stages
 stages: ### the whole stages of idemstorm test, on a shop in memory; part of make test-all
-	$(TEST) -tags live $(QUICK)
+	$(TEST) -tags live -skip '$(ALONE)' $(QUICK)
+
+.PHONY: alone
+alone:
+	$(TEST) -tags live$(AS_ROOT) -p 1 -count 1 -run '$(ALONE)' ./cmd/idemstorm $(QUICK)
 
 TIMES := bin/test-times
 AS_ROOT = $(if $(filter 0,$(shell id -u)),$(comma)root)
@@ -74,7 +81,7 @@ AS_ROOT = $(if $(filter 0,$(shell id -u)),$(comma)root)
 live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
 	@live=$$(echo "$(LIVE)" | $(call without,$(QUICK))); \
-	  $(TEST) -tags live$(AS_ROOT) -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live $(BENCH_PARTS)
+	  $(TEST) -tags live$(AS_ROOT) -p $(PACKAGES) -parallel 2 -skip '$(ALONE)' -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live $(BENCH_PARTS)
 	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
 

@@ -98,7 +98,7 @@ func TestAServiceOfOneProcessIsExploredInOneProcess(t *testing.T) {
 				}
 				x := open(t, o)
 				got := must(x.Explore(t.Context(), everyOrder))(t)
-				waited := strings.Contains(strings.Join(got.Open, "\n"), "sent no statement for 300ms")
+				waited := strings.Contains(strings.Join(got.Open, "\n"), "sent no statement for") // longer after a slow answer
 				if got.Exit() != exit || got.Schedules == 0 || x.Processes() != 1 || waited != (exit == verdict.ExitInconclusive) {
 					t.Errorf("%d processes: %s %q", x.Processes(), got.Sentence(), got.Open)
 				}

@@ -75,7 +75,7 @@ cases:
     says: Take the load generator
   - name: a load generator may begin after the check
     sets: rules
-    env: {BROKEN: "", AFTER_FEES: 10}
+    env: {BROKEN: "", AFTER_FEES: 16}
     with: {curl: "curl localhost:3000/fees -H Idempotency-Key:1 --json {}"}
     run: idemstorm test "<source>" --schema=schema.sql --downloads=false -- sh -c "node visitor.js & exec node server.js"
     exit: 5

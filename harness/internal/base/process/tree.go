@@ -1,7 +1,6 @@
 package process
 
 import (
-	"os"
 	"slices"
 	"strings"
 
@@ -98,19 +97,10 @@ func HasConnection(group int) bool {
 // IsBelow reports whether a process is in a process group, or descends from a member. A watcher or a terminal gives its
 // child a group of its own.
 func IsBelow(group, pid int) bool {
-	for pid > 1 && pid != os.Getpid() {
-		p, err := procfs.NewProc(pid)
-		if err != nil {
-			return false
-		}
-		stat, err := p.Stat()
-		if err != nil {
-			return false
-		}
+	for stat := range Lineage(pid) {
 		if stat.PGRP == group {
 			return true
 		}
-		pid = stat.PPID
 	}
 	return false
 }

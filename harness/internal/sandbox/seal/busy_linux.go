@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/prometheus/procfs"
-	"golang.org/x/sys/unix"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
@@ -18,16 +17,9 @@ func IsBusy(group int) bool { return isBusy(group, 0) }
 // isBusy says whether a thread of a process group runs, or waits for a processor, a disk or the view.
 // It leaves one process out.
 func isBusy(group, except int) bool {
-	all, _ := procfs.AllProcs() // the errors mean that a process has ended
-	for _, p := range all {
-		if of, _ := unix.Getpgid(p.PID); of != group || p.PID == except {
-			continue
-		}
-		threads, _ := procfs.AllThreads(p.PID)
-		for _, thread := range threads {
-			if stat, err := thread.Stat(); err == nil && (stat.State == "R" || stat.State == "D" || view.Holds(thread.PID)) {
-				return true
-			}
+	for pid, thread := range process.Threads(group) {
+		if pid != except && (process.WantsToRun(thread) || view.Holds(thread.PID)) {
+			return true
 		}
 	}
 	return false
@@ -41,17 +33,15 @@ func hasBackground(group, thread int) bool {
 	})
 }
 
-// lineageOf lists the process of a thread, then its parent, and so on. It stops at a process that has ended.
+// lineageOf lists the ids in the process.Lineage of the process that has a thread.
 func lineageOf(thread int) (pids []int) {
-	for thread > 0 && !slices.Contains(pids, thread) {
-		p, _ := procfs.NewProc(thread) // its error comes again below
-		status, noStatus := p.NewStatus()
-		stat, noStat := p.Stat()
-		if noStatus != nil || noStat != nil {
-			break
-		}
-		pids = append(pids, status.TGID)
-		thread = stat.PPID
+	p, _ := procfs.NewProc(thread) // its error comes again below
+	status, err := p.NewStatus()
+	if err != nil {
+		return nil
+	}
+	for stat := range process.Lineage(status.TGID) {
+		pids = append(pids, stat.PID)
 	}
 	return pids
 }

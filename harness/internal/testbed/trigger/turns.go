@@ -2,10 +2,9 @@ package trigger
 
 import (
 	"sync"
-	"syscall"
 	"time"
 
-	"github.com/prometheus/procfs"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
 
 const (
@@ -47,18 +46,9 @@ func (t *turns) count() int {
 
 // usageOf reads /proc. On a system without it, each group seems to rest.
 func usageOf(group int) (u usage) {
-	all, _ := procfs.AllProcs()
-	for _, p := range all {
-		if of, err := syscall.Getpgid(p.PID); err != nil || of != group {
-			continue
-		}
-		threads, _ := procfs.AllThreads(p.PID) // a process that has ended has none
-		for _, thread := range threads {
-			if stat, err := thread.Stat(); err == nil {
-				u.wantsToRun = u.wantsToRun || stat.State == "R" || stat.State == "D"
-				u.used += time.Duration(stat.CPUTime() * float64(time.Second))
-			}
-		}
+	for _, thread := range process.Threads(group) {
+		u.wantsToRun = u.wantsToRun || process.WantsToRun(thread)
+		u.used += time.Duration(thread.CPUTime() * float64(time.Second))
 	}
 	return u
 }

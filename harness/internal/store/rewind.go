@@ -77,6 +77,12 @@ type Advancer interface {
 	Advance(context.Context) (State, error)
 }
 
+// Previewer is the Checkpoint of an Embedded store. No step shows there when the work of a request has ended.
+type Previewer interface {
+	// Preview returns what Rewind would return now. It changes nothing, and never makes the service wait.
+	Preview(context.Context) ([]RowChange, error)
+}
+
 // Numberer is a Checkpoint of a store that numbers its rows.
 type Numberer interface {
 	// Sequences only reads. It returns those that count upwards, by their names.

@@ -65,7 +65,7 @@ cases:
         request: {path: <path>}
     with: {path: /stamps}
     cases:
-      - {name: a race names the line of its write, env: {BROKEN: 1}, exit: 1, says: [2 new rows in stamps, "stamps.py:31"]}
+      - {name: a race names the line of its write, env: {BROKEN: 1}, exit: 1, says: [2 new rows in stamps, "stamps.py:32"]}
       - {name: a template is no Python file, sets: rules, env: {BROKEN: ""}, exit: 0, says: Passed}
       - name: a replay needs no step beside a mail
         sets: rules
@@ -86,3 +86,9 @@ cases:
         exit: 0
         says: Passed
         then: [{run: idemstorm check out, exit: 0, says: Passed}]
+      - name: a job lags only when two requests meet
+        with: {path: /prints}
+        run: idemstorm test --only=compete --out=out
+        cases:
+          - {name: and ends, env: {BROKEN: ""}, exit: 0, says: Passed, then: [{run: idemstorm check out, exit: 0, says: Passed}]}
+          - {name: and never ends, sets: rules, env: {BROKEN: 1}, exit: 1, says: in tasks instead of 0}

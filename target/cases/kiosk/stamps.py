@@ -13,6 +13,7 @@ PAGE = os.path.abspath("stamp.html")
 pages = {}
 exec(compile("def render():\n    return text", PAGE, "exec"), {"text": b"<p>Here is your stamp</p>"}, pages)
 orders = itertools.count(1)
+printing = set()
 
 
 def connect():
@@ -52,13 +53,27 @@ def order(db, key):
         finish(key)
 
 
+def print_job(db, key):
+    """Its task is done at once, unless another request is under way. Then the printer needs a moment, or is BROKEN."""
+    if not db.execute("INSERT OR IGNORE INTO orders VALUES (?)", [key]).rowcount:
+        return
+    db.execute("INSERT INTO tasks VALUES (?)", [key])
+    printing.add(key)
+    time.sleep(0.02)
+    if len(printing) == 1:
+        finish(key)
+    elif not os.environ.get("BROKEN"):
+        threading.Timer(0.3, finish, [key]).start()
+    printing.discard(key)
+
+
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         key = self.headers["Idempotency-Key"]
         self.rfile.read(int(self.headers["Content-Length"] or 0))
         if key:
             with connect() as db, suppress(smtplib.SMTPException, OSError):
-                (order if self.path == "/orders" else stamp)(db, key)
+                {"/orders": order, "/prints": print_job}.get(self.path, stamp)(db, key)
         page = pages["render"]()
         self.send_response(201 if key else 400)
         self.send_header("Content-Length", str(len(page)))

@@ -31,6 +31,7 @@ type Pins struct {
 type savedState interface {
 	Rewind(context.Context) error
 	Undone() []store.RowChange
+	Preview(context.Context) ([]store.RowChange, error)
 	Sequences(context.Context) (map[string]store.Sequence, error)
 	Close(context.Context) error
 }
@@ -124,4 +125,16 @@ func (p *Pins) Undo(ctx context.Context) ([]store.RowChange, []serial.Drawn, err
 	p.dirty = false
 	drawn, err := p.drawn(ctx)
 	return p.pin.Undone(), drawn, err
+}
+
+// CanPreview reports whether all pinned rows are in stores inside the service.
+func (p *Pins) CanPreview() bool {
+	isServer := func(n *store.Named) bool { return holdsRows(n) && store.As[store.Embedded](n) == nil }
+	return p.pin != nil && !slices.ContainsFunc(p.bed.Attached().All(), isServer)
+}
+
+// Preview returns what Undo would return now, and leaves the rows. It needs CanPreview.
+func (p *Pins) Preview(ctx context.Context) ([]store.RowChange, []serial.Drawn, error) {
+	rows, err := p.pin.Preview(ctx)
+	return rows, newIDs(rows, nil), err
 }

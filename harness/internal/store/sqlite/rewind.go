@@ -77,7 +77,18 @@ func (c *checkpoint) copyNew(ctx context.Context, late bool) error {
 }
 
 // Rewind implements store.Checkpoint.
-func (c *checkpoint) Rewind(ctx context.Context) (rows []store.RowChange, _ error) {
+func (c *checkpoint) Rewind(ctx context.Context) ([]store.RowChange, error) {
+	return c.restoreAll(ctx, func(path string) (string, error) { return path, nil })
+}
+
+// Preview implements store.Previewer. It rewinds a copy of each database.
+func (c *checkpoint) Preview(ctx context.Context) ([]store.RowChange, error) {
+	spare := filepath.Join(c.dir, "preview")
+	return c.restoreAll(ctx, func(path string) (string, error) { return spare, copyDatabase(ctx, path, spare) })
+}
+
+// restoreAll rewinds the file that fileOf returns for the path of each database.
+func (c *checkpoint) restoreAll(ctx context.Context, fileOf func(path string) (string, error)) (rows []store.RowChange, _ error) {
 	if err := c.copyNew(ctx, true); err != nil {
 		return nil, err
 	}
@@ -86,9 +97,13 @@ func (c *checkpoint) Rewind(ctx context.Context) (rows []store.RowChange, _ erro
 		if _, err := os.Stat(saved.of); errors.Is(err, fs.ErrNotExist) && !isDatabase(saved.path, 0) { // a temporary one
 			continue
 		}
+		file, err := fileOf(saved.of)
+		if err != nil {
+			return nil, fmt.Errorf("copy %s: %w", name, err)
+		}
 		before := len(rows)
 		restore := func(db *sqlite3.Conn) error { return saved.restore(db, &rows) }
-		if err := with(ctx, saved.of, restore); errors.Is(err, sqlite3.BUSY) {
+		if err := with(ctx, file, restore); errors.Is(err, sqlite3.BUSY) {
 			return nil, fmt.Errorf("the service keeps a transaction open in %s", name)
 		} else if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)

@@ -2,6 +2,7 @@ package sqlite
 
 import (
 	"fmt"
+	"reflect"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -25,5 +26,25 @@ func TestARewindTellsItsRows(t *testing.T) {
 	}
 	if len(s.Written()) != 1 {
 		t.Error("the database does not count as written")
+	}
+}
+
+func TestAPreviewTellsTheRowsOfARewindAndLeavesThem(t *testing.T) {
+	s, exec := open(t, "wal")
+	exec(`CREATE TABLE tasks (id INTEGER PRIMARY KEY)`)
+	saved, err := s.(store.Rewinder).Checkpoint(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	preview := saved.(store.Previewer).Preview
+	exec(`INSERT INTO tasks VALUES (1), (2)`)
+	if rows, err := preview(t.Context()); err != nil || len(rows) != 2 {
+		t.Error(rows, err)
+	}
+	exec(`DELETE FROM tasks WHERE id = 1`)
+	seen, err := preview(t.Context())
+	undone, failed := saved.Rewind(t.Context())
+	if err != nil || failed != nil || len(seen) != 1 || !reflect.DeepEqual(seen, undone) {
+		t.Error(seen, undone, err, failed)
 	}
 }

@@ -37,22 +37,35 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (serial.En
 	return c.describe(ctx, ended, plays)
 }
 
-func (c *requestGroup) describe(ctx context.Context, ended operation.Result, plays []explore.Play) (e serial.End, _ error) {
+// describe is endOf for an operation whose rows have gone back.
+func (c *requestGroup) describe(ctx context.Context, ended operation.Result, plays []explore.Play) (serial.End, error) {
 	c.changed, c.undone, c.captured = false, ended.Rows, ended.Window.Changes
 	if ended.Unfinished != nil {
 		c.x.Judge.Note(invariant.Judgement{Open: []string{ended.Unfinished.Error()}})
 	}
+	return c.endOf(ctx, ended, plays, c.charges)
+}
+
+// endOf states what the requests have done. It adds the ids of their charges to those that are known.
+func (c *requestGroup) endOf(ctx context.Context, ended operation.Result, plays []explore.Play, known map[string]bool) (e serial.End, _ error) {
 	e.WorkOnly = c.x.rivals != nil
 	names := c.namesOfKeys()
 	e.Rows = append(c.changedKeys(ended, names), c.changedRows(compete.Changes(ended.Rows).Since(c.edited), names)...)
 	e.Drawn = ended.Drawn
 	withoutCounterValues(e.Rows, e.Drawn)
-	charges, err := c.newCharges(ctx, names)
+	charges, err := c.newCharges(ctx, names, known)
 	e.Rows = slices.Concat(e.Rows, c.callsAndMessages(ended.Window), charges)
 	for request, play := range plays {
 		e.Answers = append(e.Answers, c.answerTo(request, play))
 	}
 	return e, err
+}
+
+// asSchedule adds what the end of a serial order does not need.
+func (c *requestGroup) asSchedule(e serial.End) serial.End {
+	e.AnyOrder = c.x.Bed.Target.AnyOrder && (c.x.rivals == nil || c.events)
+	e.Read = explore.TablesRead(c.x.Stage)
+	return e
 }
 
 func (c *requestGroup) answerTo(request int, play explore.Play) serial.Answer {
@@ -118,15 +131,15 @@ func (c *requestGroup) callsAndMessages(w effect.Window) (rows []serial.Row) {
 	return rows
 }
 
-// newCharges lists those of the bundled provider since the last end.
-func (c *requestGroup) newCharges(ctx context.Context, names *strings.Replacer) (rows []serial.Row, _ error) {
+// newCharges lists those of the bundled provider that are not known yet.
+func (c *requestGroup) newCharges(ctx context.Context, names *strings.Replacer, known map[string]bool) (rows []serial.Row, _ error) {
 	if c.x.Bed.Provider == nil {
 		return nil, nil
 	}
 	ledger, err := evidence.FromProvider(ctx, c.x.Bed.Provider.URL())
 	for _, charge := range ledger {
-		if !c.charges[charge.ID] {
-			c.charges[charge.ID] = true
+		if !known[charge.ID] {
+			known[charge.ID] = true
 			values := map[string]string{"key": names.Replace(charge.Key), "amount_cents": fmt.Sprint(charge.AmountCents)}
 			rows = append(rows, serial.Row{Table: "charges at the provider", Added: true, Values: values})
 		}

@@ -72,12 +72,16 @@ func (c *requestGroup) conclude(
 		return out, err
 	}
 	sent := c.sentSoFar()
-	sent.Inspect = func(ctx context.Context) error { return c.readEvidence(ctx, plays, &f) }
+	sent.Inspect = func(ctx context.Context) error {
+		if err := c.awaitLateRound(ctx, plays); err != nil {
+			return err
+		}
+		return c.readEvidence(ctx, plays, &f)
+	}
 	judge := func(ctx context.Context, ended operation.Result) (operation.Finding, error) {
 		f.Changes = c.sentByDeliveries(ended.Window)
 		end, err := c.describe(ctx, ended, plays)
-		end.AnyOrder = x.Bed.Target.AnyOrder && (x.rivals == nil || c.events)
-		end.Read = explore.TablesRead(x.Stage)
+		end = c.asSchedule(end)
 		f.End = &end
 		if err == nil {
 			out, err = rule(f)
@@ -185,6 +189,9 @@ func (c *requestGroup) learnFor(ctx context.Context, e serial.End) error {
 			return nil
 		}
 	}
+	if found, err := c.learnLate(ctx, e); found || err != nil {
+		return err
+	}
 	var alone [][]int
 	for request := range c.names {
 		alone = append(alone, []int{request})
@@ -199,13 +206,8 @@ func (c *requestGroup) learnFor(ctx context.Context, e serial.End) error {
 // order runs again, which shows the generated values.
 func (c *requestGroup) learnLeast(ctx context.Context, e serial.End) (found bool, _ error) {
 	orders := e.OrdersToCompare()
-	for _, order := range orders {
-		if len(order) < len(c.names) || c.orders.Runs(order) > 0 {
-			continue
-		}
-		if err := c.play(ctx, order); err != nil {
-			return false, err
-		}
+	if err := c.playWholeOrders(ctx, orders); err != nil {
+		return false, err
 	}
 	if _, found := c.orders.Match(e); found {
 		return true, nil
@@ -213,6 +215,19 @@ func (c *requestGroup) learnLeast(ctx context.Context, e serial.End) (found bool
 	err := c.learn(ctx, orders[:1], false)
 	_, found = c.orders.Match(e)
 	return found, err
+}
+
+// playWholeOrders runs the orders of all requests that have not run yet.
+func (c *requestGroup) playWholeOrders(ctx context.Context, orders [][]int) error {
+	for _, order := range orders {
+		if len(order) < len(c.names) || c.orders.Runs(order) > 0 {
+			continue
+		}
+		if err := c.play(ctx, order); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // play runs some of the requests, each to its end before the next begins.
@@ -227,6 +242,9 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 			return err
 		}
 		plays[request] = play
+	}
+	if err := c.awaitLateOrder(ctx); err != nil {
+		return err
 	}
 	e, err := c.end(ctx, plays)
 	if err != nil {

@@ -58,6 +58,10 @@ func (x *Pairs) playRounds(ctx context.Context) (schedule.Result, error) {
 	defer func(was bool) { x.Opts.OneProcess = was }(x.Opts.OneProcess)
 	x.Opts.OneProcess = true
 	x.combination.moreLooks = 2 * rounds
+	defer func() { x.combination.late = lateWork{} }()
+	if err := x.combination.expectLateWork(ctx); err != nil {
+		return schedule.Result{}, err
+	}
 	play := func(s explore.Scenario, _ int) (schedule.Outcome, error) { return search.PlayFreely(ctx, s) }
 	r, err := x.PlayRounds(ctx, "Two different requests arrived at one process at the same moment.", rounds, 4*rounds, play)
 	r.NotChecked = append(r.NotChecked, "two different requests in each order of their statements, or in two processes")

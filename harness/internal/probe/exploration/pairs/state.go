@@ -55,4 +55,5 @@ type requestGroup struct {
 	racedInJobs []string // the totals that races of jobs have compared
 	limitKnown  bool     // an earlier race has reached a limit, or has said that it found none
 	chance
+	late lateWork
 }

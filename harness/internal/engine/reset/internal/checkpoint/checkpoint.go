@@ -117,6 +117,22 @@ func (c *Checkpoint) Undone() []store.RowChange {
 	return c.undone
 }
 
+// Preview lists the rows that Rewind would undo now in the stores that are a store.Previewer.
+func (c *Checkpoint) Preview(ctx context.Context) (all []store.RowChange, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, p := range c.parts {
+		if previewer, ok := p.Checkpoint.(store.Previewer); ok {
+			rows, err := previewer.Preview(ctx)
+			if err != nil {
+				return nil, fmt.Errorf("read %s: %w", p.title, err)
+			}
+			all = append(all, rows...)
+		}
+	}
+	return all, nil
+}
+
 // Sequences reads those of all stores; see store.Numberer.
 func (c *Checkpoint) Sequences(ctx context.Context) (map[string]store.Sequence, error) {
 	c.mu.Lock()

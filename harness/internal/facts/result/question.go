@@ -45,6 +45,8 @@ type Question struct {
 	Fixes   []Fix        `json:"fixes,omitempty"`   // the possible answers
 
 	Tentative bool `json:"tentative,omitempty"` // its recommendation gives way to a firm one about the same place
+
+	WouldWarn string `json:"would_warn,omitempty"` // the check whose warning is all that would follow if the doubt were proved
 }
 
 // AddQuestions appends the questions that a list does not ask yet. It asks once about each place.

@@ -180,10 +180,13 @@ func (v *Verdict) keepSuspectsCompared() {
 	}
 }
 
-// dropConfirmed drops the doubt about a violation if the test fails by the same check in any case.
+// dropConfirmed drops the doubt about a violation if the test fails by the same check in any case, or has its warning.
 func (v *Verdict) dropConfirmed() {
 	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool {
-		return q.Kind == verdict.Unconfirmed && slices.ContainsFunc(v.Findings, func(f Finding) bool { return result.Fails(f) && f.Invariant == q.Owner })
+		return slices.ContainsFunc(v.Findings, func(f Finding) bool {
+			fails := q.Kind == verdict.Unconfirmed && result.Fails(f) && f.Invariant == q.Owner
+			return fails || f.OfAnswer && f.Invariant == q.WouldWarn
+		})
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 func TestAWarningPassesOnlyAStageThatWentOn(t *testing.T) {
@@ -23,6 +24,25 @@ func TestAWarningPassesOnlyAStageThatWentOn(t *testing.T) {
 		v := Result{Stages: []Stage{{Name: "explore", Warns: c.warns, Orders: &orders}}}.Judge()
 		if v.Exit != c.exit || len(v.Findings) != len(c.violated) || v.Findings[0].Warning != c.warns {
 			t.Errorf("%s: exit code %d, findings %+v", name, v.Exit, v.Findings)
+		}
+	}
+}
+
+func TestADoubtAboutAWarningIsNoQuestionBesideThatWarning(t *testing.T) {
+	for name, c := range map[string]struct {
+		wouldWarn, warns string
+		exit             int
+	}{
+		"the same warning":          {"someone-succeeds", "someone-succeeds", 0},
+		"another warning":           {"someone-succeeds", "recovers", 5},
+		"a doubt about worse harms": {"", "someone-succeeds", 5},
+	} {
+		doubting := searched("storm")
+		doubting.Ask(verdict.Question{Kind: verdict.Unfinished, Text: "two keys got a 5xx", WouldWarn: c.wouldWarn})
+		orders := schedule.Result{Schedules: 3, Complete: true, Afterwards: []schedule.Violation{{Invariant: c.warns, Minor: true, OfAnswer: true}}}
+		v := Result{Stages: []Stage{{Name: "explore", Warns: true, Orders: &orders}, doubting}}.Judge()
+		if v.Exit != c.exit {
+			t.Errorf("%s: exit code %d, questions %+v", name, v.Exit, v.Questions)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // What a 5xx must be like to show that it comes neither from an overload nor from a time limit of the service.
@@ -123,6 +124,7 @@ var someoneSucceeds = Invariant{
 			res.doubt = fmt.Sprintf("%d deliveries were requeued or not settled although nothing failed: see the log of the consumer", len(failed)+len(unanswered))
 		case len(proven) > 0:
 			res.doubt = fmt.Sprintf("%d key(s) got a 5xx although nothing failed, such as a %d for operation %d: see the log of the service, and run it again", len(proven), proven[0].received, proven[0].op.id)
+			ix.askIfOnlyAnswers(res, proven)
 		case len(unanswered) >= failedKeys && len(ix.set.LeftOpen) > 0:
 			res.doubt = fmt.Sprintf("under %d keys a request got no answer, such as operation %d. The service has left a transaction open, and others wait for its locks. Its last statement: %s",
 				len(unanswered), unanswered[0].op.id, ix.set.LeftOpen[0])
@@ -136,6 +138,16 @@ var someoneSucceeds = Invariant{
 		}
 		res.disturbed = len(proven) == 0 && len(ix.stalls) > 0 && len(ix.set.LeftOpen) == 0 && ix.set.Deadlocks == 0
 	},
+}
+
+// askIfOnlyAnswers marks the doubt about a few 5xx that would be no more than a warning. Another stage may prove that one.
+func (ix *index) askIfOnlyAnswers(res *result, failed []*attempt) {
+	if slices.ContainsFunc(failed, func(a *attempt) bool { return !ix.failure(a).OfAnswer }) {
+		return
+	}
+	const check = "someone-succeeds"
+	q := verdict.Question{Kind: verdict.Unfinished, Text: check + " could not be judged: " + res.doubt, WouldWarn: check}
+	res.asked, res.questions = true, verdict.AddQuestions(res.questions, q)
 }
 
 // isErrorWithoutFault says whether an answer is a 5xx that the contract does not allow while nothing fails.

@@ -3,6 +3,7 @@ package invariant
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -152,6 +153,17 @@ func TestARunInWhichMostActionsAreRefusedShowsNothing(t *testing.T) {
 		in.Limits.FailedKeys = 1
 		if f := findingOf(Judge(in), "someone-succeeds"); f.Status != want {
 			t.Errorf("%d: %v %q", status, f.Status, f.Why)
+		}
+	}
+}
+
+func TestADoubtSaysIfItsProofWouldOnlyWarn(t *testing.T) {
+	unstated := oneEndpoint(contract.Spec{}).Contract()
+	for first, want := range map[int]string{201: "someone-succeeds", 500: ""} {
+		open := Judge(pairs{contract: unstated, keys: 2, status: 500, first: first}.input()).Open()
+		open = slices.DeleteFunc(open, func(q verdict.Question) bool { return !strings.Contains(q.Text, "2 key(s) got a 5xx") })
+		if len(open) != 1 || open[0].WouldWarn != want {
+			t.Errorf("beside %d: %+v", first, open)
 		}
 	}
 }

@@ -62,8 +62,8 @@ cases:
     write:
       idemstorm.yaml: |
         <stamps>
-        request: {path: <path>}
-    with: {path: /stamps}
+        request: {path: <route>}
+    with: {route: /stamps}
     cases:
       - {name: a race names the line of its write, env: {BROKEN: 1}, exit: 1, says: [2 new rows in stamps, "stamps.py:32"]}
       - {name: a template is no Python file, sets: rules, env: {BROKEN: ""}, exit: 0, says: Passed}
@@ -81,13 +81,13 @@ cases:
         says: Passed
       - name: a job may lag behind two requests
         sets: rules
-        with: {path: /orders}
+        with: {route: /orders}
         run: idemstorm test --only=compete --out=out
         exit: 0
         says: Passed
         then: [{run: idemstorm check out, exit: 0, says: Passed}]
       - name: a job lags only when two requests meet
-        with: {path: /prints}
+        with: {route: /prints}
         run: idemstorm test --only=compete --out=out
         cases:
           - {name: and ends, env: {BROKEN: ""}, exit: 0, says: Passed, then: [{run: idemstorm check out, exit: 0, says: Passed}]}

@@ -27,6 +27,7 @@ func TestAMistakeInTheDataIsRefused(t *testing.T) {
 		`{name: a, run: x, exit: 0}, {name: a, run: y, exit: 0}`:    "two cases",
 		`{name: a, run: x <b>, exit: 0}`:                            "<b> has no value",
 		`{name: a, run: x, exit: 0, says: <b>, with: {b: c<b>}}`:    "names itself",
+		`{name: a, run: x <path>, exit: 0, with: {path: /b}}`:       "<path> is built in",
 		`{name: a, run: x 'b c', exit: 0}`:                          "double quotes",
 		`{name: a, run: x, exit: 0, says: ""}`:                      "checks nothing",
 		`{name: a, run: x, exit: 0, lacks: "b  c"}`:                 "two spaces",

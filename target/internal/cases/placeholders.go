@@ -91,6 +91,9 @@ func (f *filler) value(name string, depth int) string {
 	value, known := f.values[strings.Trim(name, "<>")]
 	switch {
 	case name == tmpPlaceholder || name == pathPlaceholder:
+		if known {
+			f.err = fmt.Errorf("%s is built in; choose another name under with", name)
+		}
 		return name
 	case !known:
 		f.err = fmt.Errorf("%s has no value; add it to with", name)

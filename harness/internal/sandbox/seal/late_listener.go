@@ -2,6 +2,7 @@ package seal
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
@@ -15,12 +16,19 @@ const (
 	migratorRests  = 3 * time.Second
 )
 
-// awaitListener holds the first dial to a port during the start, for as long as other processes of the space are at work.
-// One of them may be about to listen there, and the testbed must not answer in its place. It reports whether it has waited.
-func (s *Space) awaitListener(d *Dial) (waited bool) {
-	if _, again := s.awaited.LoadOrStore(d.Port, true); again || s.network.ready.Load() {
+// awaitListener holds the first dial to a port during the start, and those that come meanwhile. Another process of the space
+// may be about to listen there, and the testbed must not answer in its place. After the start it returns false.
+func (s *Space) awaitListener(d *Dial) (starting bool) {
+	if s.network.ready.Load() {
 		return false
 	}
+	wait, _ := s.awaited.LoadOrStore(d.Port, new(sync.Once))
+	wait.(*sync.Once).Do(func() { s.pollListener(d) }) // a client that waits may dial the next address of localhost
+	return true
+}
+
+// pollListener returns when the port of a dial is open, the other processes rest, or the time is up.
+func (s *Space) pollListener(d *Dial) {
 	group := int(s.group.Load())
 	within, rests := listenerWithin, time.Duration(0)
 	if s.who.Role == Command && hasBackground(group, d.caller.pid()) {
@@ -34,8 +42,7 @@ func (s *Space) awaitListener(d *Dial) (waited bool) {
 		if idle++; isBusy(group, d.caller.pid()) {
 			idle, worked = 0, time.Now()
 		}
-		_, listens := s.listenerAt(d.Port)
-		return listens || idle >= looks && time.Since(worked) >= rests
+		_, noted := s.listenerAt(d.Port) // that comes just before the kernel opens the port
+		return noted && s.Accepts(ctx, d.Port) || idle >= looks && time.Since(worked) >= rests
 	})
-	return true
 }

@@ -54,7 +54,7 @@ func obey(verb, argument string) (string, error) {
 		in, _ := child.StdinPipe()
 		child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		err := child.Start()
-		_, _ = io.WriteString(in, "rest 300ms\n"+argument+"\nrest 1m\n")
+		_, _ = io.WriteString(in, "rest 600ms\n"+argument+"\nrest 1m\n") // Go dials the next address after 300 ms
 		return "runs", err
 	case "rest":
 		length, err := time.ParseDuration(argument)

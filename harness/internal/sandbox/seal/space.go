@@ -25,7 +25,7 @@ type Space struct {
 	view    *view.View   // may be nil
 	port    atomic.Int64 // see SetPort
 	group   atomic.Int64 // the process group of the last start
-	awaited sync.Map     // ports; see awaitListener
+	awaited sync.Map     // a *sync.Once, by port; see awaitListener
 	closing sync.Once
 
 	usesStore atomic.Bool // see Listener.UsesStore

@@ -63,6 +63,17 @@ func (s *senders) observe(first, second []call, ended []Step) {
 	}
 }
 
+// leavesBetween reports whether a call that has waited is only in the first of two readings.
+func (s *senders) leavesBetween(first, second []call) bool {
+	before, after := s.index(first), s.index(second)
+	for key := range s.waiting {
+		if before[key] != nil && after[key] == nil {
+			return true
+		}
+	}
+	return false
+}
+
 // advance returns the calls that have waited, and are in neither reading. A call begins to wait when both readings have
 // it, so a busy thread in the background is no sender.
 func (s *senders) advance(first, second map[string][]Frame) (returned []waitingCall) {

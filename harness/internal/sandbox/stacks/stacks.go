@@ -61,6 +61,10 @@ func (p *Preloads) Watch(ctx context.Context, group int, project *Project) *Watc
 func (w *Watch) Look(ctx context.Context, ended []Step) {
 	first, hasFirst := w.read(ctx)
 	second, hasSecond := w.read(ctx)
+	if hasSecond && w.senders.leavesBetween(first, second) { // a slow process may have read its answer only now
+		first = second
+		second, hasSecond = w.read(ctx)
+	}
 	if !hasFirst || !hasSecond { // the calls of a silent process would seem to have returned
 		ended = nil
 	}

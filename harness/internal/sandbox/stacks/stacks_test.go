@@ -1,6 +1,7 @@
 package stacks
 
 import (
+	"context"
 	"maps"
 	"os"
 	"path/filepath"
@@ -67,6 +68,39 @@ func TestAStepGetsTheLineOfTheOneCallThatHasReturned(t *testing.T) {
 		}
 		if !maps.EqualFunc(s.found, c.want, func(stack []Frame, line int) bool { return stack[0].Line == line }) {
 			t.Errorf("%s: got %v, want %v", name, s.found, c.want)
+		}
+	}
+}
+
+// scripted is a process that gives its readings in turn, and then repeats the last.
+type scripted struct {
+	root     string
+	readings []string
+}
+
+func (s *scripted) calls(context.Context) ([]call, error) {
+	calls := reading(s.readings[0])
+	for _, c := range calls {
+		c.Frames[0].File = filepath.Join(s.root, "app.js")
+	}
+	if len(s.readings) > 1 {
+		s.readings = s.readings[1:]
+	}
+	return calls, nil
+}
+
+func (*scripted) close() {}
+
+func TestACallThatLeavesBetweenTwoReadingsIsReadAgain(t *testing.T) {
+	root := t.TempDir()
+	must(0, os.WriteFile(filepath.Join(root, "app.js"), []byte("\n\n\n\nsave()\n"), 0o600))
+	for third, isSender := range map[string]bool{"": true, "a:5": false} {
+		process := &scripted{root, []string{"a:5", "a:5", "a:5", "", third}}
+		w := Watch{project: NewProject(root, root), runtimes: []runtime{process}, senders: newSenders(nil)}
+		w.Look(t.Context(), nil)
+		w.Look(t.Context(), []Step{{Name: "write"}})
+		if got := w.Stacks()["write"]; (got != nil) != isSender {
+			t.Errorf("after the third reading %q, the write has the stack %v", third, got)
 		}
 	}
 }

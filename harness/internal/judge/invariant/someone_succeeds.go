@@ -90,6 +90,7 @@ var someoneSucceeds = Invariant{
 			}
 		}
 		if len(failed) == 0 && len(unanswered) < failedKeys {
+			ix.askIfAllUnclear(res)
 			return
 		}
 		scopes := map[string]int{} // of each key
@@ -138,6 +139,16 @@ var someoneSucceeds = Invariant{
 		}
 		res.disturbed = len(proven) == 0 && len(ix.stalls) > 0 && len(ix.set.LeftOpen) == 0 && ix.set.Deadlocks == 0
 	},
+}
+
+// askIfAllUnclear follows a run without a key to look at. If each has an answer of unknown meaning, that is the one question.
+func (ix *index) askIfAllUnclear(res *result) {
+	isClear := func(sc *scope) bool {
+		return len(sc.attempts()) > 0 && sc.find(func(a *attempt) bool { return a.answer() == contract.AnswerUnclear }) == nil
+	}
+	if res.looked == 0 && res.doubt == "" && len(ix.readings.questions) > 0 && !slices.ContainsFunc(ix.scopes, isClear) {
+		res.doubt, res.asked = whyUnclear, true
+	}
 }
 
 // askIfOnlyAnswers marks the doubt about a few 5xx that would be no more than a warning. Another stage may prove that one.

@@ -167,3 +167,16 @@ func TestADoubtSaysIfItsProofWouldOnlyWarn(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownAnswerUnderEachKeyIsOneQuestion(t *testing.T) {
+	c := withControls(oneEndpoint(contract.Spec{}).Contract(), orderAnswer)
+	in := replies(c, 1, orderAnswer(7), busy("already paid"), orderAnswer(7).then(1, 60))
+	in.Claimed = []string{"someone-succeeds"}
+	v := Judge(in)
+	if f := findingOf(v, "someone-succeeds"); f.Status != verdict.Inconclusive {
+		t.Errorf("without a key to look at, it is %v", f.Status)
+	}
+	if open := v.Open(); len(open) != 1 || !strings.Contains(open[0].Text, "status 200") {
+		t.Errorf("open: %+v", open)
+	}
+}

@@ -10,7 +10,7 @@
 #
 #   docker build --tag idemstorm-server --target server .
 
-FROM golang:1.26-bookworm AS build
+FROM golang:1.27-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -60,7 +60,7 @@ runs:
         echo "artifact=$(printf %s "$OUT" | tr '/\\":<>|*?\r\n' -)" >> "$GITHUB_OUTPUT"
       env: {OUT: "${{ inputs.out }}", SHARD: "${{ inputs.shard }}", JOB: "${{ strategy.job-index }}", JOBS: "${{ strategy.job-total }}"}
     - uses: actions/setup-go@v7
-      with: {go-version: "1.26", cache: "false"}
+      with: {go-version: "1.27", cache: "false"}
     - name: Name the build
       id: build
       shell: bash

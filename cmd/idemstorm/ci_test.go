@@ -252,7 +252,7 @@ func passed(t *testing.T, code int) {
 // consumer is the go.mod of a module that requires this one.
 const consumer = `module example.com/orders
 
-go 1.26
+go 1.27.0
 
 require github.com/idemstorm/idemstorm v0.0.0
 

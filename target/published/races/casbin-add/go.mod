@@ -1,6 +1,6 @@
 module example.com/casbin-add
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/casbin/casbin/v2 v2.77.1

@@ -1,6 +1,6 @@
 module example.com/golang-migrate
 
-go 1.26
+go 1.27.0
 
 require github.com/golang-migrate/migrate/v4 v4.2.4
 

@@ -1,6 +1,6 @@
 module example.com/gorm-save
 
-go 1.26
+go 1.27.0
 
 require (
 	gorm.io/driver/postgres v1.4.8

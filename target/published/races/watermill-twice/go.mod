@@ -1,6 +1,6 @@
 module example.com/watermill-twice
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/ThreeDotsLabs/watermill v1.0.2

@@ -22,7 +22,7 @@ install_tryton() {
   from_debian tryton-server tryton-modules-party python3-psycopg2
 }
 
-install_directus() {
+install_directus() { # it needs isolated-vm 5, which was made for Node.js 22
   local bin prefix
   bin=$(bash cmd/scripts/need-conda node22 nodejs=22)
   prefix=$(dirname "$bin") PATH=$bin:$PATH
@@ -36,10 +36,10 @@ install_directus() {
 }
 
 install_parse() {
-  local node mongo
-  node=$(bash cmd/scripts/need-conda node22 nodejs=22)
+  local mongo
+  bash cmd/scripts/need node
   mongo=$(bash cmd/scripts/need-conda mongod mongodb)
-  PATH=$node:$PATH:$mongo
+  PATH=$PATH:$mongo
   [ -x target/published/applications/parse/node_modules/.bin/parse-server ] && return
   (cd target/published/applications/parse && npm install --ignore-scripts --no-audit --no-fund --no-package-lock)
 }

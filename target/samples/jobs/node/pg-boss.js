@@ -1,5 +1,5 @@
 // node pg-boss.js [web] [worker]
-const PgBoss = require('pg-boss')
+const { PgBoss } = require('pg-boss')
 const { pool, serve, pay } = require('./orders')
 
 async function main() {

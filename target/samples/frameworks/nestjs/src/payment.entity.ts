@@ -3,11 +3,11 @@ import { Column, Entity, PrimaryGeneratedColumn } from 'typeorm'
 @Entity('payments')
 export class Payment {
   @PrimaryGeneratedColumn()
-  id: number
+  id!: number
 
   @Column({ name: 'idempotency_key', unique: true })
-  idempotencyKey: string
+  idempotencyKey!: string
 
   @Column()
-  cents: number
+  cents!: number
 }

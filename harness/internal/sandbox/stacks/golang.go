@@ -3,9 +3,11 @@ package stacks
 import (
 	"bytes"
 	"context"
+	"debug/buildinfo"
 	"debug/elf"
 	"encoding/binary"
 	"fmt"
+	"go/version"
 	"os"
 	"path"
 	"path/filepath"
@@ -29,7 +31,8 @@ const (
 
 	// Words of runtime.moduledata. The length of a slice follows its address.
 	moduleNames, moduleUnits, moduleFiles, moduleValues, moduleFuncs, moduleIndex = 1, 4, 7, 10, 13, 16
-	moduleText, moduleTextEnd, moduleBSS, moduleBSSEnd, moduleFuncData            = 22, 23, 28, 29, 40
+	moduleText, moduleTextEnd, moduleBSS, moduleBSSEnd                            = 22, 23, 28, 29
+	moduleFuncData, moduleFuncDataBefore127                                       = 43, 40
 
 	// Offsets in runtime._func.
 	funcName, funcFrameSizes, funcFiles, funcLines, funcTableCount, funcUnit, funcTables = 4, 16, 20, 24, 28, 32, 44
@@ -52,6 +55,7 @@ type goProgram struct {
 	memory  *os.File
 	isARM   bool
 	module  uint64    // address of runtime.firstmoduledata
+	data    uint64    // address of the data of all functions
 	all     uint64    // address of runtime.allgs
 	root    string    // of the project
 	trimmed string    // the root as -trimpath writes it; "" outside a module
@@ -130,7 +134,15 @@ func (g *goProgram) open() bool {
 			g.module = section.Addr + uint64(at)
 		}
 	}
-	return g.module != 0
+	build, err := buildinfo.ReadFile(exe)
+	if err != nil || g.module == 0 {
+		return false
+	}
+	g.data = g.field(moduleFuncData)
+	if version.Compare(build.GoVersion, "go1.27") < 0 {
+		g.data = g.field(moduleFuncDataBefore127)
+	}
+	return true
 }
 
 func (g *goProgram) close() { _ = g.memory.Close() } // it was only read, and may be nil
@@ -260,7 +272,7 @@ func (g *goProgram) describe(pc uint64) callSite {
 		if inlined < 0 {
 			return site
 		}
-		tree := g.field(moduleFuncData) + g.half(function+funcTables+4*(tables+inlineTreeData))
+		tree := g.data + g.half(function+funcTables+4*(tables+inlineTreeData))
 		offset = g.half(tree + inlinedSize*uint64(inlined) + inlinedParent)
 		if inlined >= inner || offset == 0 || lookUp(funcLines) < 0 { // a caller precedes its inlined calls in the tree
 			return callSite{}

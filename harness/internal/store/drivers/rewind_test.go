@@ -43,7 +43,7 @@ func (b *bed) changes(t *testing.T) (texts []string) {
 	changes, err := b.recorder.Read(t.Context())
 	check(t, err)
 	for _, c := range changes {
-		texts = append(texts, fmt.Sprintf("%s: %s to %s", c.Table, c.Old, c.New))
+		texts = append(texts, fmt.Sprintf("%s: %s to %s", c.Table, string(c.Old), string(c.New)))
 	}
 	slices.Sort(texts)
 	return texts

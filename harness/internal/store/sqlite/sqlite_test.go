@@ -45,7 +45,7 @@ func expect(t *testing.T, s store.Logger, want ...string) {
 	changes, err := s.Changes(t.Context())
 	var got []string
 	for _, c := range changes {
-		got = append(got, fmt.Sprintf("%s %s: %s > %s", c.Table, c.Row, c.Old, c.New))
+		got = append(got, fmt.Sprintf("%s %s: %s > %s", c.Table, c.Row, string(c.Old), string(c.New)))
 	}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("changes: %v\n%s\nwant\n%s", err, strings.Join(got, "\n"), strings.Join(want, "\n"))

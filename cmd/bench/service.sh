@@ -11,7 +11,9 @@ idemstorm=$(realpath "$1") part=${2:-both} regressions=${REGRESSIONS:-10}
 cd "$(dirname "$0")/../.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-export PATH="/usr/bin:$PATH" PYTHONDONTWRITEBYTECODE=1 # Debian's Python has Django
+mkdir "$work/debian"
+ln -s /usr/bin/python3 "$work/debian" # Debian's Python has Django
+export PATH="$work/debian:$PATH" PYTHONDONTWRITEBYTECODE=1
 cp -r target/samples/frameworks/{django,express} "$work"
 cd "$work"
 (cd express && rm -rf node_modules && npm ci --silent --no-audit --no-fund --ignore-scripts)

@@ -6,7 +6,6 @@ dir: shop
 before: sh -e ../generate.sh
 env:
   NO_COLOR: 1
-  PATH: /usr/bin:<path> # Debian's Python and Ruby have the frameworks
   NEXT_TELEMETRY_DISABLED: 1
   CHECKPOINT_DISABLE: 1 # Prisma's telemetry
   DO_NOT_TRACK: 1
@@ -43,6 +42,7 @@ cases:
 
   # Among the rows of rows.sql, the clicks create voucher 7 and redeem it. In a clone, it is voucher 1.
   - name: clicks
+    env: &debian {PATH: "/usr/bin:<path>"} # Debian's Python and Ruby have the frameworks
     run: sh ../listen.sh idemstorm --downloads=false --data ../rows.sql <start>
     then:
       - before:
@@ -71,6 +71,7 @@ cases:
 
   # Rails refuses each request while a migration is pending, and its database reports no error.
   - name: Rails without its tables
+    env: *debian
     copy: rails
     with:
       start: --only explore -- bin/rails server

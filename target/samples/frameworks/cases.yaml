@@ -1,7 +1,6 @@
 # services.yaml lists the endpoints and their mistakes. They run in this folder, since net-http needs the Go module.
 env:
   NO_COLOR: 1
-  PATH: /usr/bin:<path> # Debian's Python and Ruby have the frameworks
 run: idemstorm zoo run --list services.yaml --parallel 2 --quiet <names>
 exit: 0
 
@@ -15,10 +14,12 @@ cases:
     slow: true
     npm: [express, nestjs]
     before:
+      - mkdir <tmp>/debian && ln -s /usr/bin/python3 /usr/bin/ruby <tmp>/debian
       - cd nestjs && node_modules/.bin/tsc
       - cd spring && ./build.sh
       - cd hibernate && ./build.sh
     env:
+      PATH: <tmp>/debian:<path> # Debian's Python and Ruby have the frameworks
       PYTHONDONTWRITEBYTECODE: 1
       JAVA_TOOL_OPTIONS: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC # a JVM that optimises less starts in half the time
     with: {names: ""}

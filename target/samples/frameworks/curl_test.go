@@ -42,7 +42,7 @@ func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
 			defer os.Remove(filepath.Join(dir, saved))
 			args := append([]string{idemstorm, "test", "--verbose", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
 			began := time.Now()
-			got := cases.Run(t, dir, append(variables(), "BUG="+e.Env.BUG), args...)
+			got := cases.Run(t, dir, append(variables(dir), "BUG="+e.Env.BUG), args...)
 			took, lines := time.Since(began), strings.Count(got.Output, "\n")-strings.Count(got.Output, "Still at ")
 			exit, limit := 0, correctWithin
 			if e.Expect != "" {
@@ -60,8 +60,11 @@ func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
 }
 
 // Debian's Python and Ruby have the frameworks. Other versions may come first in PATH.
-func variables() []string {
-	return []string{"NO_COLOR=1", "PATH=/usr/bin:" + os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1"}
+func variables(dir string) []string {
+	if dir == "django" || dir == "rails" {
+		return []string{"NO_COLOR=1", "PATH=/usr/bin:" + os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1"}
+	}
+	return []string{"NO_COLOR=1"}
 }
 
 func buildExample(t *testing.T, dir string) {
@@ -71,9 +74,9 @@ func buildExample(t *testing.T, dir string) {
 		testbinary.LinkNodeModules(t, dir)
 	case "nestjs":
 		testbinary.LinkNodeModules(t, dir)
-		cases.Run(t, dir, variables(), "node_modules/.bin/tsc").Expect(t, 0)
+		cases.Run(t, dir, variables(dir), "node_modules/.bin/tsc").Expect(t, 0)
 	case "spring", "hibernate":
-		cases.Run(t, dir, variables(), "./build.sh").Expect(t, 0)
+		cases.Run(t, dir, variables(dir), "./build.sh").Expect(t, 0)
 	}
 }
 

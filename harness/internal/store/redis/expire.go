@@ -75,12 +75,9 @@ func expire(ctx context.Context, db *goredis.Client, key string, within time.Dur
 }
 
 // keysWith lists the keys that contain a text, sorted.
-func keysWith(ctx context.Context, db *goredis.Client, text string) (keys []string) {
-	for found := db.Scan(ctx, 0, "*"+globs.Replace(text)+"*", scanned).Iterator(); found.Next(ctx); {
-		keys = append(keys, found.Val())
-	}
-	slices.Sort(keys)
-	return keys
+func keysWith(ctx context.Context, db *goredis.Client, text string) []string {
+	found := db.Scan(ctx, 0, "*"+globs.Replace(text)+"*", scanned).Iterator()
+	return slices.Sorted(found.Vals(ctx))
 }
 
 // scanned is how many keys Redis looks at in one command.

@@ -279,15 +279,21 @@ func TestADaemonEndsWithItsSpace(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := exec.Command("sh", "-c", "setsid sh -c 'echo started; exec sleep 60' &")
-	out, _ := cmd.StdoutPipe()
-	if err := s.Start(cmd); err != nil {
+	out, in, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	cmd.Stdout = in
+	// The shell ends first, so that only the daemon is left for Close.
+	if err := errors.Join(s.Start(cmd), in.Close(), cmd.Wait()); err != nil {
 		t.Fatal(err)
 	}
 	lines := bufio.NewReader(out)
 	first, _ := lines.ReadString('\n')
 	s.Close()
-	_ = out.(*os.File).SetReadDeadline(time.Now().Add(30 * time.Second))
-	if _, err := io.ReadAll(lines); first != "started\n" || errors.Join(err, cmd.Wait()) != nil {
+	_ = out.SetReadDeadline(time.Now().Add(30 * time.Second))
+	if _, err := io.ReadAll(lines); first != "started\n" || err != nil {
 		t.Errorf("the daemon printed %q, and its output has not ended: %v", first, err)
 	}
 }

@@ -9,3 +9,5 @@ request:
   body: {score: 1337, playerName: Ann}
 contract: {replay: {does: refuses, status: [400]}}
 not_compared: ["file logs/**", _SCHEMA]   # a server that starts notes the indexes in _SCHEMA
+accept:
+  - {routes: ["POST /parse/classes/GameScore"], harms: ["lost GameScore"], found_by: crash-points, thorough: true, reason: "it saves the id before the work; see target/published/examples/README.md"}

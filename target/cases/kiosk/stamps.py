@@ -1,4 +1,4 @@
-"""Hands out stamps, and keeps them in SQLite. With BROKEN, it looks for the key before its transaction."""
+"""Hands out stamps, and keeps them in SQLite. With BROKEN, it looks for the key without a transaction."""
 import itertools
 import os
 import smtplib
@@ -14,6 +14,7 @@ pages = {}
 exec(compile("def render():\n    return text", PAGE, "exec"), {"text": b"<p>Here is your stamp</p>"}, pages)
 orders = itertools.count(1)
 printing = set()
+turn = threading.Lock()  # SQLite keeps no queue for its lock, so a storm could starve a thread
 
 
 def connect():
@@ -22,16 +23,24 @@ def connect():
     return closing(db)
 
 
-def stamp(db, key):
+def save(db, key):
     db.execute("UPDATE visits SET latest = ?", [time.time()])
-    if not os.environ.get("BROKEN"):
-        db.execute("BEGIN IMMEDIATE")
     if db.execute("SELECT 1 FROM stamps WHERE key = ?", [key]).fetchall():
-        return
-    time.sleep(0.02)
+        return False
+    if os.environ.get("BROKEN"):
+        time.sleep(0.02)
     db.execute("INSERT INTO stamps (key) VALUES (?)", [key])
-    db.commit()
-    if os.environ.get("MAILS"):
+    return True
+
+
+def stamp(db, key):
+    if os.environ.get("BROKEN"):
+        is_new = save(db, key)
+    else:
+        with turn, db:
+            db.execute("BEGIN IMMEDIATE")
+            is_new = save(db, key)
+    if is_new and os.environ.get("MAILS"):
         with smtplib.SMTP("localhost", 1025) as server:
             server.sendmail("kiosk@example.com", "ann@example.com", "Subject: Your stamp\n\n" + key)
 

@@ -56,7 +56,7 @@ func (b *Testbed) connectLazily(ctx context.Context, process int, a *target.Addr
 
 // awaitPostgres opens the listener of a process, and returns its URL.
 func (b *Testbed) awaitPostgres(ctx context.Context, process int) (url string, err error) {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", loopback.Addr(0))
+	listener, err := loopback.Listen("")
 	if err != nil {
 		return "", fmt.Errorf("listen for clients of PostgreSQL: %w", err)
 	}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 )
 
 // DialTimeout bounds the wait for the server to accept a connection.
@@ -52,9 +54,6 @@ func Listen(opts Options) (*Proxy, error) {
 	if opts.Upstream == "" {
 		return nil, errors.New("wire: no upstream address")
 	}
-	if opts.Addr == "" {
-		opts.Addr = "127.0.0.1:0"
-	}
 	if opts.Serve == nil {
 		opts.Serve = func(c *Conn) {
 			r := bufio.NewReaderSize(c.Client, ChunkSize)
@@ -64,9 +63,9 @@ func Listen(opts Options) (*Proxy, error) {
 			}
 		}
 	}
-	listener, err := net.Listen("tcp", opts.Addr)
+	listener, err := loopback.Listen(opts.Addr)
 	if err != nil {
-		return nil, fmt.Errorf("wire: listen on %s: %w", opts.Addr, err)
+		return nil, fmt.Errorf("wire: %w", err)
 	}
 	p := &Proxy{opts: opts, listener: listener, conns: map[*Conn]struct{}{}}
 	p.link.Store(&linkState{changed: make(chan struct{})})

@@ -40,7 +40,7 @@ type server struct {
 // listen starts a server. urlOf is where the call for a mail with a subject goes. It accepts STARTTLS and any log-in,
 // also if its settings do not offer them. The caller must Close it.
 func listen(urlOf func(subject string) string, m mailbox.Mail, clients *mailbox.Clients) (*server, error) {
-	socket, err := net.Listen("tcp", loopback.Addr(0))
+	socket, err := loopback.Listen("")
 	if err != nil {
 		return nil, fmt.Errorf("listen for mails: %w", err)
 	}

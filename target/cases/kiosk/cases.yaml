@@ -91,4 +91,9 @@ cases:
         run: idemstorm test --only=compete --out=out
         cases:
           - {name: and ends, env: {BROKEN: ""}, exit: 0, says: Passed, then: [{run: idemstorm check out, exit: 0, says: Passed}]}
+          - name: and ends beside a database server that it does not use
+            env: {BROKEN: ""}
+            append: {idemstorm.yaml: "schema: {sql: CREATE TABLE unused (id int)}\n"}
+            exit: 0
+            says: Passed
           - {name: and never ends, sets: rules, env: {BROKEN: 1}, exit: 1, says: in tasks instead of 0}

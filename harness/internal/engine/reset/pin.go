@@ -31,6 +31,7 @@ type Pins struct {
 type savedState interface {
 	Rewind(context.Context) error
 	Undone() []store.RowChange
+	CanPreview() bool
 	Preview(context.Context) ([]store.RowChange, error)
 	Sequences(context.Context) (map[string]store.Sequence, error)
 	Close(context.Context) error
@@ -127,11 +128,9 @@ func (p *Pins) Undo(ctx context.Context) ([]store.RowChange, []serial.Drawn, err
 	return p.pin.Undone(), drawn, err
 }
 
-// CanPreview reports whether all pinned rows are in stores inside the service.
-func (p *Pins) CanPreview() bool {
-	isServer := func(n *store.Named) bool { return holdsRows(n) && store.As[store.Embedded](n) == nil }
-	return p.pin != nil && !slices.ContainsFunc(p.bed.Attached().All(), isServer)
-}
+// CanPreview reports whether the operations since Pin have changed rows only in stores inside the service. A database
+// server that they leave alone does not matter, such as the one behind a DATABASE_URL that the service never reads.
+func (p *Pins) CanPreview() bool { return p.pin != nil && p.pin.CanPreview() }
 
 // Preview returns what Undo would return now, and leaves the rows. It needs CanPreview.
 func (p *Pins) Preview(ctx context.Context) ([]store.RowChange, []serial.Drawn, error) {

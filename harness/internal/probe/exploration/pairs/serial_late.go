@@ -26,17 +26,18 @@ type lateWork struct {
 	waited  bool          // some have had it
 }
 
-// expectLateWork precedes the rounds. It runs the serial orders first, so that the first round need not wait.
+// expectLateWork precedes the rounds. It runs the serial orders first, so that the first round need not wait. They also
+// show in which stores the requests change rows.
 func (c *requestGroup) expectLateWork(ctx context.Context) error {
 	traits := c.x.Ops.Traits()
-	if traits.Timing.Lag >= traits.WorkWithin || !c.x.Pins.CanPreview() {
+	if traits.Timing.Lag >= traits.WorkWithin {
 		return nil
 	}
-	c.late.within = traits.WorkWithin - traits.Timing.Lag
 	orders := serial.End{Answers: make([]serial.Answer, len(c.names))}.OrdersToCompare()
-	if err := c.playWholeOrders(ctx, orders); err != nil {
+	if err := c.playWholeOrders(ctx, orders); err != nil || !c.x.Pins.CanPreview() {
 		return err
 	}
+	c.late.within = traits.WorkWithin - traits.Timing.Lag
 	return c.learn(ctx, orders[:1], false)
 }
 
@@ -60,7 +61,8 @@ func (c *requestGroup) awaitLateRound(ctx context.Context, plays []explore.Play)
 	return err
 }
 
-// previewHarm is the harm of the open round if it ended now.
+// previewHarm is the harm of the open round if it ended now. While identical runs differ, an end that none of them has
+// counts as a harm, since further runs may agree and then fail the round.
 func (c *requestGroup) previewHarm(ctx context.Context, plays []explore.Play) (harm string, err error) {
 	now := operation.Result{Window: c.x.Ops.Changes(ctx)}
 	now.Rows, now.Drawn, err = c.x.Pins.Preview(ctx)
@@ -71,7 +73,12 @@ func (c *requestGroup) previewHarm(ctx context.Context, plays []explore.Play) (h
 	if err != nil {
 		return "", err
 	}
-	return c.harmOf(c.asSchedule(end)), nil
+	end = c.asSchedule(end)
+	_, isKnown := c.orders.Match(end)
+	if _, _, varies := c.orders.FindVaryingRuns(); varies && !isKnown {
+		return "an end that cannot be compared yet", nil
+	}
+	return c.harmOf(end), nil
 }
 
 // harmOf is what the serial orders hold against an end; "" for nothing, or for its answers alone.

@@ -26,6 +26,7 @@ type Checkpoint struct {
 	parts  []part
 	lacks  []string
 	undone []store.RowChange
+	unseen bool  // a Rewind has undone rows that Preview does not list
 	broken error // a store could not be added, or the checkpoint is closed
 }
 
@@ -104,6 +105,8 @@ func (c *Checkpoint) Rewind(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("rewind %s: %w", p.title, err)
 		}
+		_, previews := p.Checkpoint.(store.Previewer)
+		c.unseen = c.unseen || len(undone) > 0 && !previews
 		c.undone = append(c.undone, undone...)
 	}
 	c.jobs()
@@ -115,6 +118,13 @@ func (c *Checkpoint) Undone() []store.RowChange {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.undone
+}
+
+// CanPreview reports whether each Rewind so far has undone only rows that Preview lists.
+func (c *Checkpoint) CanPreview() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return !c.unseen
 }
 
 // Preview lists the rows that Rewind would undo now in the stores that are a store.Previewer.

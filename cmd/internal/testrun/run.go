@@ -98,7 +98,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 		}
 	}
 	err = interrupt.UnlessStopped(ctx, result, err)
-	if errors.Is(err, context.Canceled) && f.Target.Listen { // Ctrl-C is one way to end the clicking
+	if errors.Is(err, context.Canceled) { // Ctrl-C has ended the set-up or the clicking
 		return exitcode.StoppedOr(ctx, err)
 	}
 	if err := errors.Join(exitcode.WithHelp(exitcode.ByCause(err)), console.ShowAlerts(result.Alerts())); err != nil {

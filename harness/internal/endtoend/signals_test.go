@@ -65,6 +65,33 @@ func TestASignalDuringTheFirstRequestLeavesNothingBehind(t *testing.T) {
 	}
 }
 
+// The service never opens its port, so the signal comes before the recording.
+func TestASignalDuringTheStartDoesNotBlameTheService(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	text := "version: 6\nsealed: false\nrecord: \"true\"\nstart: {command: [sh, -c, 'touch started; exec sleep 600']}\n"
+	if err := os.WriteFile(filepath.Join(dir, "idemstorm.yaml"), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var output strings.Builder
+	cmd := exec.CommandContext(t.Context(), program(t), "test")
+	cmd.Dir, cmd.Stderr = dir, &output
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the start of the service", 2*time.Minute, func() bool {
+		_, err := os.Stat(filepath.Join(dir, "started"))
+		return err == nil
+	})
+	if err := cmd.Process.Signal(syscall.SIGINT); err != nil {
+		t.Fatal(err)
+	}
+	err := cmd.Wait()
+	if cmd.ProcessState.ExitCode() != verdict.ExitInconclusive || !strings.Contains(output.String(), "idemstorm: interrupted") {
+		t.Errorf("%v: %s", err, &output)
+	}
+}
+
 func TestAServiceThatDiesAtItsFirstRequestShowsItsLog(t *testing.T) {
 	t.Parallel()
 	c := newCareless(t, "die")

@@ -48,7 +48,7 @@ func (d *draft) keyLine() string {
 
 // write writes how the service starts, and its stores. gets names its variables.
 func (s Service) write(b *bytes.Buffer, found target.Survey, gets string) {
-	fmt.Fprintf(b, "version: 6\nstart:\n  command: %s   # gets %s\n", flow(s.Command), gets)
+	fmt.Fprintf(b, "version: 6\nstart:\n  command: %s   # gets %s by default\n", flow(s.Command), gets)
 	writeStart(b, found)
 	if s.Downloads != nil {
 		fmt.Fprintf(b, "  downloads: %t\n", *s.Downloads)

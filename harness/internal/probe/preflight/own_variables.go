@@ -31,7 +31,7 @@ func mayPreferFile(c Candidate) bool {
 }
 
 func (c Candidate) withoutVariable() (_ Candidate, done bool) {
-	why := "The service has a database of its own unless the test sets " + c.Target.Start.DatabaseEnv + "."
+	why := "The service uses its own database only if the test leaves " + c.Target.Start.DatabaseEnv + " unset."
 	return c.with(addLine(why, "start", "{database_env: "+target.NoVariable+"}"))
 }
 

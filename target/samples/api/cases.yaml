@@ -55,6 +55,9 @@ cases:
       flags: --schema notes.sql --only explore --route "POST /quote" --route "POST /export" --route "POST /archive"
     exit: 5
     says: ["POST /quote not tested: it changes nothing", "? POST /export", "? POST /archive"]
+    cases:
+      - {name: without a log}
+      - {name: beside a log of all requests, env: {ACCESS_LOG: 1}, write: {access.log: "\n"}}
   - name: a command that sends nothing gets the other ways
     with: {record: "true", flags: --schema schema.sql}
     exit: 2

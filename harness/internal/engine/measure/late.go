@@ -63,7 +63,7 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	awaited = awaited && !r.Testbed().FeedsItself()
 	hasWorker := service.CalledCompanions(r.Testbed()) < len(t.Companions)
 	expected := awaited && !late && (s.Promised || hasWorker || lacksWork)
-	isIdle := s.MayBeIdle && !late && !slices.ContainsFunc(o.Facts().Controls, hasChanges)
+	isIdle := s.MayBeIdle && !late && o.Model().ChangesNothing()
 	if isIdle && asksAboutLateWrite(ctx, r, before, s.Fresh) {
 		return LateWork{}
 	}
@@ -96,8 +96,6 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	seen.Watched, seen.Found, seen.Silent = true, late, silent
 	return seen
 }
-
-func hasChanges(w effect.Window) bool { return len(w.Changes) > 0 }
 
 // measureLag follows the rests after the first controls, which before has classified. It returns how long after
 // an answer work has come, or 0. With expected, it also waits for work that the rests have not shown.

@@ -10,7 +10,7 @@ import (
 func (e *measurement) ruleForChange(c Change) *rule {
 	switch table := e.names.table(c); {
 	case e.declared.namesOnceIn(table):
-	case c.Store == Files && delta.At(c.New, "log").IsTrue():
+	case c.isRequestLog():
 		return byNoWork
 	case c.Store == Calls && e.isRead(table):
 		return byRead
@@ -22,6 +22,9 @@ func (e *measurement) ruleForChange(c Change) *rule {
 	}
 	return nil
 }
+
+// isRequestLog reports whether a change is in a file that has also noted a request for a page that does not exist.
+func (c Change) isRequestLog() bool { return c.Store == Files && delta.At(c.New, "log").IsTrue() }
 
 // startsCount reports whether a row holds nothing but ones and the time.
 func (e *measurement) startsCount(v values) bool {

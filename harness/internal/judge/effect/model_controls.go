@@ -60,6 +60,12 @@ func (m *Model) NeedsNoWork() bool {
 	})
 }
 
+// ChangesNothing reports whether the controls have changed no more than a file that logs each request.
+func (m *Model) ChangesNothing() bool {
+	counts := func(c Change) bool { return !c.isRequestLog() || m.declared.namesOnceIn(c.Table) }
+	return !slices.ContainsFunc(m.facts.Controls, func(w Window) bool { return slices.ContainsFunc(w.Changes, counts) })
+}
+
 // OnlySession says what a request does, if the controls change nothing but a session and the time of a visit, and no
 // repetition adds to that session; otherwise "".
 func (m *Model) OnlySession() (does string) {

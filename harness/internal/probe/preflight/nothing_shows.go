@@ -25,12 +25,11 @@ const (
 // a second execution, and a contract can be judged by answers alone.
 func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 	t := c.Target
-	changes := func(w effect.Window) bool { return len(w.Changes) > 0 }
 	if c.controlled == nil || !o.Active() || len(o.Facts().Missing) > 0 {
 		return false
 	}
 	does := o.Model().OnlySession()
-	if slices.ContainsFunc(o.Facts().Controls, changes) && (does == "" || c.idle == nil) {
+	if !o.Model().ChangesNothing() && (does == "" || c.idle == nil) {
 		return false
 	}
 	if c.idle != nil {

@@ -1,6 +1,10 @@
 const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL }).on('error', () => {})
 const add = (kind) => pool.query('INSERT INTO notes (kind) VALUES ($1)', [kind]).catch(() => {})
 require('express')()
+  .use((request, _, next) => {
+    if (process.env.ACCESS_LOG) require('node:fs').appendFileSync('access.log', request.url + '\n')
+    next()
+  })
   .post('/note', async (_, answer) => answer.json({ saved: !!await add('note') }))
   .post('/quote', (_, answer) => answer.json({ cents: 5 }))
   .post('/export', (_, answer) => { setTimeout(add, 600, 'export'); answer.json({}) })

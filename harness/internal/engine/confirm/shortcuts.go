@@ -171,6 +171,9 @@ func Ask(seen []schedule.Violation, s Shortcuts, cutOff bool) verdict.Question {
 	}
 	q := verdict.Question{Kind: verdict.Unconfirmed, Owner: strings.Join(checks, ", "), Example: seen[0].Sentence}
 	q.Text = q.Owner + " failed once, but not when the same was tried again. The fault may be rare"
+	if len(checks) == 1 && !result.MayFail(seen...) {
+		q.WouldWarn = q.Owner
+	}
 	switch {
 	case cutOff:
 		q.Text, q.Example = seen[0].Sentence+" The test ended before it could confirm that; run it again", ""

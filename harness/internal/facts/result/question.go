@@ -50,11 +50,12 @@ type Question struct {
 }
 
 // AddQuestions appends the questions that a list does not ask yet. It asks once about each place.
+// A doubt that could end in a failure replaces the same doubt about a warning.
 func AddQuestions(list []Question, more ...Question) []Question {
 	for _, q := range more {
 		if at := slices.IndexFunc(list, q.Same); at < 0 {
 			list = append(slices.Clip(list), q)
-		} else if list[at].Tentative && !q.Tentative {
+		} else if list[at].Tentative && !q.Tentative || list[at].WouldWarn != "" && q.WouldWarn == "" {
 			list = slices.Replace(slices.Clone(list), at, at+1, q)
 		}
 	}

@@ -116,6 +116,7 @@ var someoneSucceeds = Invariant{
 				proven = append(proven, a)
 			}
 		}
+		only5xx := res.doubt == "" && len(unanswered) < failedKeys // nothing else is in doubt
 		switch {
 		case len(proven) >= ix.limits.FailedKeys:
 			for _, a := range proven {
@@ -125,7 +126,6 @@ var someoneSucceeds = Invariant{
 			res.doubt = fmt.Sprintf("%d deliveries were requeued or not settled although nothing failed: see the log of the consumer", len(failed)+len(unanswered))
 		case len(proven) > 0:
 			res.doubt = fmt.Sprintf("%d key(s) got a 5xx although nothing failed, such as a %d for operation %d: see the log of the service, and run it again", len(proven), proven[0].received, proven[0].op.id)
-			ix.askIfOnlyAnswers(res, proven)
 		case len(unanswered) >= failedKeys && len(ix.set.LeftOpen) > 0:
 			res.doubt = fmt.Sprintf("under %d keys a request got no answer, such as operation %d. The service has left a transaction open, and others wait for its locks. Its last statement: %s",
 				len(unanswered), unanswered[0].op.id, ix.set.LeftOpen[0])
@@ -136,6 +136,9 @@ var someoneSucceeds = Invariant{
 			res.doubt = fmt.Sprintf("under %d keys a request got no answer although nothing failed, such as operation %d: see the log of the service", len(unanswered), unanswered[0].op.id)
 		case float64(unproven) >= failingShare*float64(res.looked):
 			res.doubt = fmt.Sprintf("%d of %d answers were 5xx although nothing failed: the service may be overloaded, or has a time limit that is too short for this machine", unproven, res.looked)
+		}
+		if only5xx && res.doubt != "" && !w.Consumer && ix.set.Deadlocks == 0 {
+			ix.askIfOnlyAnswers(res, failed)
 		}
 		res.disturbed = len(proven) == 0 && len(ix.stalls) > 0 && len(ix.set.LeftOpen) == 0 && ix.set.Deadlocks == 0
 	},
@@ -151,7 +154,7 @@ func (ix *index) askIfAllUnclear(res *result) {
 	}
 }
 
-// askIfOnlyAnswers marks the doubt about a few 5xx that would be no more than a warning. Another stage may prove that one.
+// askIfOnlyAnswers marks the doubt about 5xx answers that would be no more than a warning. Another stage may prove that one.
 func (ix *index) askIfOnlyAnswers(res *result, failed []*attempt) {
 	if slices.ContainsFunc(failed, func(a *attempt) bool { return !ix.failure(a).OfAnswer }) {
 		return

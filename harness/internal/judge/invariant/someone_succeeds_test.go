@@ -157,6 +157,17 @@ func TestARunInWhichMostActionsAreRefusedShowsNothing(t *testing.T) {
 	}
 }
 
+func TestADoubtAboutOverloadSaysIfItsProofWouldOnlyWarn(t *testing.T) {
+	unstated := oneEndpoint(contract.Spec{}).Contract()
+	for first, want := range map[int]string{201: "someone-succeeds", 500: ""} {
+		open := Judge(pairs{contract: unstated, others: 10, keys: 20, status: 500, first: first}.input()).Open()
+		open = slices.DeleteFunc(open, func(q verdict.Question) bool { return !strings.Contains(q.Text, "may be overloaded") })
+		if len(open) != 1 || open[0].WouldWarn != want {
+			t.Errorf("beside %d: %+v", first, open)
+		}
+	}
+}
+
 func TestADoubtSaysIfItsProofWouldOnlyWarn(t *testing.T) {
 	unstated := oneEndpoint(contract.Spec{}).Contract()
 	for first, want := range map[int]string{201: "someone-succeeds", 500: ""} {

@@ -58,6 +58,16 @@ cases:
         exit: 5
         says: <asks>
 
+  - name: a race keeps its lines if the first play for them fails
+    write:
+      idemstorm.yaml: |
+        version: 6
+        start: {command: [node, expiring.js], downloads: false}
+        schema: {sql: "CREATE TABLE tickets (id serial PRIMARY KEY, key text)"}
+        request: {path: /tickets}
+    exit: 1
+    says: [in tickets, "expiring.js:12", "expiring.js:13"]
+
   - name: SQLite
     write:
       idemstorm.yaml: |

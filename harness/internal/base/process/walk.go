@@ -40,3 +40,11 @@ func Threads(group int) iter.Seq2[int, procfs.ProcStat] {
 
 // WantsToRun reports whether a thread runs, or waits for a processor or a disk.
 func WantsToRun(thread procfs.ProcStat) bool { return thread.State == "R" || thread.State == "D" }
+
+// IsAtWork reports whether the main thread of a process wants to run. Without /proc it is false.
+func IsAtWork(pid int) bool {
+	for stat := range Lineage(pid) {
+		return WantsToRun(stat)
+	}
+	return false
+}

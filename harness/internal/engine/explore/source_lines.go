@@ -54,6 +54,9 @@ func (l *SourceLines) announceIfSlow(violated []schedule.Violation) (done func()
 	}
 }
 
+// linePlays is how often a finding is played at most to find its lines.
+const linePlays = 2
+
 // AddSourceLines plays a schedule again, and gives its steps their lines. end takes the place of the scenario's judge.
 func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *schedule.Schedule, end func([]Play)) {
 	if found.GaveUp || len(found.Steps) == 0 || !s.lines.canWatch(ctx) { // giving up would take its whole time again
@@ -61,12 +64,19 @@ func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *sch
 	}
 	defer s.lines.announceIfSlow(found.Outcome.Violated)()
 	w := &watchedRun{stage: s, scenario: endingWith(scenario, end)}
-	_, _ = Replay(ctx, w, found)
 	var steps []*schedule.Step
 	for i := range found.Steps {
 		steps = append(steps, &found.Steps[i].Step)
 	}
-	w.addLines(steps)
+	// The first readings are slow, since a process loads its source maps. A transaction may expire meanwhile.
+	for range linePlays {
+		again, err := Replay(ctx, w, found)
+		w.addLines(steps)
+		wasCutShort := errors.Is(err, ErrDiverged) || err == nil && len(again.Steps) < len(steps)
+		if !wasCutShort {
+			break
+		}
+	}
 }
 
 // WithLinesOfQuestions returns a plan that also finds the lines for a question about a call. end ends that play.
@@ -98,7 +108,7 @@ func (c *crash) addSourceLines(ctx context.Context) {
 	}
 	// The first request after a fault may meet a broken connection, or send its statement from the callback of a new one.
 	lacksLine := func(s *schedule.Step) bool { return s.Source == nil && s.Kind != schedule.Commit && s.Role == "" }
-	for try := 0; try < 2 && (try == 0 || slices.ContainsFunc(steps, lacksLine)) && ctx.Err() == nil; try++ {
+	for try := 0; try < linePlays && (try == 0 || slices.ContainsFunc(steps, lacksLine)) && ctx.Err() == nil; try++ {
 		_, err := play(ctx, w, firstActor{})
 		w.addLines(steps)
 		if errors.Is(err, ErrNoCycle) { // another try would wait as long

@@ -32,7 +32,7 @@ var files embed.FS
 
 const (
 	processesFolder = "processes"
-	wakesWithin     = 3 * time.Second
+	wakesWithin     = 3 * time.Second  // after its last work; a launcher that waits for its child never wakes
 	answersWithin   = 10 * time.Second // Node first reads its source maps
 )
 
@@ -112,7 +112,11 @@ func (p *preloaded) calls(ctx context.Context) ([]call, error) {
 		p.awake, within = true, wakesWithin
 		err = syscall.Kill(p.pid, syscall.SIGURG)
 	}
-	for end := time.Now().Add(within); err == nil && time.Now().Before(end); {
+	asked, worked := time.Now(), time.Now()
+	for err == nil && time.Since(worked) < within && time.Since(asked) < answersWithin {
+		if process.IsAtWork(p.pid) {
+			worked = time.Now()
+		}
 		time.Sleep(time.Millisecond)
 		var answer struct {
 			Question string `json:"question"`

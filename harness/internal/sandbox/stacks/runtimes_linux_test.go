@@ -27,6 +27,7 @@ func TestEachRuntimeNamesTheLineThatWaitsForItsAnswer(t *testing.T) {
 	for command, file := range map[string]string{
 		"node plain.mjs": "plain.mjs", "node dist/typed.js": "typed.ts", "node dist/stale.js": "", "node dist/[bundle].js": "typed.ts",
 		"python3 threads.py": "threads.py", "python3 tasks.py": "tasks.py", "ruby client.rb": "client.rb", "./client": "client.go",
+		"node busy.js": "busy.js",
 	} {
 		t.Run(command, func(t *testing.T) {
 			project := NewProject(dir, dir)

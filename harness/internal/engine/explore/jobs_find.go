@@ -105,6 +105,8 @@ var ErrWaitsForJobs = errors.New("a request gets no answer while the background 
 type Probe struct {
 	Prepare func(context.Context) error // makes a new key
 	Send    func(context.Context) bool  // sends its request to the first process, and reports whether it was answered
+
+	yields bool // see leaveToOthers
 }
 
 // FindJobs finds the jobs of the service, and the work that they do within some time after a request. It follows
@@ -142,9 +144,11 @@ func (j *jobs) probeTwice(ctx context.Context, within time.Duration, probe Probe
 		j.finding, j.ordered, j.within = true, true, within
 	})
 	first, err = j.probe(ctx, probe, nil)
+	yielding := probe
+	yielding.yields = true
 	for range libraryProbes { // the process of the request may have taken the job, whose steps then seem to be the request's
 		if err == nil && len(first.jobs) == 0 && first.tail > 0 && j.libraries.Load() != nil {
-			first, err = j.probe(ctx, probe, nil)
+			first, err = j.probe(ctx, yielding, nil)
 		}
 	}
 	if err == nil && (len(first.jobs) > 0 || first.tail > 0) { // a rare job may have run by chance
@@ -208,7 +212,8 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 	last := time.Now()
 	j.locked(func() { j.answered, j.lastRequest, j.done = true, last, map[string]int{} })
 	defer j.locked(func() { j.answered = false })
-	if j.awaitQueued(ctx) {
+	yielded := probe.yields && j.leaveToOthers(ctx)
+	if j.awaitQueued(ctx) || yielded {
 		last = time.Now()
 	}
 	missed := map[*Job]time.Time{} // when the last cycle began that found no work

@@ -79,9 +79,14 @@ func (j *jobs) awaitQueued(ctx context.Context) bool {
 	if !mayJoin || j.libraries.Load() == nil || j.backlog(ctx) == 0 {
 		return false
 	}
+	j.awaitHeldWork(ctx)
+	return true
+}
+
+// awaitHeldWork waits until a job of the library is held at its first step, at most for the time that work may take.
+func (j *jobs) awaitHeldWork(ctx context.Context) {
 	until := time.Now().Add(j.within)
 	j.awaitTaken(ctx, func() bool { return j.holdsWork() || time.Now().After(until) })
-	return true
 }
 
 // holdsWork reports whether a step waits that the idle service does not send. The caller holds mu.
@@ -193,10 +198,7 @@ func (j *jobs) leaseAgain(ctx context.Context, job *Job) {
 		}
 		return first != nil
 	})
-	defer j.locked(func() {
-		j.muted = nil
-		j.notify()
-	})
+	defer j.unmute()
 	if !taken {
 		return
 	}
@@ -210,6 +212,14 @@ func (j *jobs) leaseAgain(ctx context.Context, job *Job) {
 	})
 	j.libraries.Load().Release(ctx)
 	j.awaitTaken(ctx, func() bool { return len(j.waiting(job, first)) > 0 })
+}
+
+// unmute lets each process take jobs again.
+func (j *jobs) unmute() {
+	j.locked(func() {
+		j.muted = nil
+		j.notify()
+	})
 }
 
 // awaitTaken waits until something is true, or until the library has no job left. It calls is with mu held.

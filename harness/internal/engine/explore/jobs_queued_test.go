@@ -41,3 +41,23 @@ func TestATimerOfAWorkerWaitsUntilTheQueuedJobIsHeld(t *testing.T) {
 		}
 	}
 }
+
+func TestTheServerOfAProbeLeavesItsJobToAnother(t *testing.T) {
+	for _, otherAsks := range []bool{false, true} {
+		var j jobs
+		j.init()
+		first, other := &Process{kind: "server", asksForJobs: true}, &Process{kind: "server", asksForJobs: otherAsks}
+		j.processes = []*Process{first, other}
+		j.finding, j.probed, j.within = true, first, time.Hour
+		wasMuted := false
+		j.brokers = &slowQueue{take: func() {
+			wasMuted = j.muted == first
+			j.addParked(other, sighting{form: "mail"}, &ownership{})
+		}}
+
+		waited := j.leaveToOthers(t.Context())
+		if waited != otherAsks || wasMuted != otherAsks || j.muted != nil {
+			t.Errorf("another server asks %v: waited %v, the first was muted %v, and now %v is", otherAsks, waited, wasMuted, j.muted)
+		}
+	}
+}

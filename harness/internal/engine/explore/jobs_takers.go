@@ -65,6 +65,24 @@ func (j *jobs) mayLackTaker(seen workSeen) (may bool) {
 	return may
 }
 
+// leaveToOthers keeps the process of a probe from taking its job, until another one has it. Servers that look for work
+// at the same interval keep their order, so the first may get every job. It reports whether it has waited.
+func (j *jobs) leaveToOthers(ctx context.Context) bool {
+	mayTake := false
+	j.locked(func() {
+		mayTake = slices.ContainsFunc(j.processes, func(p *Process) bool { return p != j.probed && p.asksForJobs })
+		if mayTake {
+			j.muted = j.probed
+		}
+	})
+	if !mayTake {
+		return false
+	}
+	defer j.unmute()
+	j.awaitHeldWork(ctx)
+	return true
+}
+
 // probeAgain returns the work of a further request. It sends some more while another kind of process may get its turn.
 func (j *jobs) probeAgain(ctx context.Context, probe Probe, first workSeen) (workSeen, error) {
 	seen, err := j.probe(ctx, probe, &first)

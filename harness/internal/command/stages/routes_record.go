@@ -62,7 +62,7 @@ func (r *recorder) routes(ctx context.Context, private string) (routes []*route,
 	if heard.Stale != "" {
 		o.tell("Some of " + staleClicks(o, heard))
 	}
-	o.tell(fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept)))
+	o.tell(recordedLine(heard))
 	if heard.Ended != nil {
 		hint := ""
 		if len(o.Target.Data) == 0 {
@@ -78,6 +78,15 @@ func (r *recorder) routes(ctx context.Context, private string) (routes []*route,
 		routes = append(routes, &route{Route: missed})
 	}
 	return routes, nil
+}
+
+// recordedLine counts the requests that become routes.
+func recordedLine(heard record.Recording) string {
+	line := fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept))
+	if len(heard.Quiet) > 0 {
+		line += fmt.Sprintf(" The test watches %d more for later work.", len(heard.Quiet))
+	}
+	return line
 }
 
 func (r *recorder) record(ctx context.Context, names record.Names) (record.Recording, error) {

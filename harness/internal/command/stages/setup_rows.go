@@ -90,6 +90,9 @@ func storeRows(t target.Target) (rows []string) {
 	if !hasDatabase && !isTaken && t.Start.DatabaseEnv != target.NoVariable && t.Project().Lookup(t.Start.DatabaseEnv) == "" {
 		rows = append(rows, "a throwaway database in "+t.Start.DatabaseEnv+" (set by the test)")
 	}
+	if !hasDatabase && t.Listen {
+		rows = append(rows, "others, such as a file of SQLite, are found during the clicks")
+	}
 	return rows
 }
 

@@ -63,13 +63,12 @@ format: ## format every Go file
 	$(GO) tool gofumpt -w cmd docs harness reports scenarios target migrations
 
 .PHONY: generate
-generate: ## write the forwarders, the generated documents and the schemas anew
+generate: ## write the generated documents and the schemas anew
 	@bash cmd/scripts/need-postgres
-	$(GO) test ./cmd/internal/forwarders -update
 	$(GO) test ./cmd/idemstorm -run TestTheGenerated -update
-	$(GO) test ./harness/internal/testbed/fault -run TestTheTableOfFaults -update
-	$(GO) test ./harness/internal/facts/contract -run TestTheDocumentOfProfiles -update
-	$(GO) test ./harness/internal/judge/decide -update
+	$(GO) test ./harness/testbed/fault -run TestTheTableOfFaults -update
+	$(GO) test ./harness/facts/contract -run TestTheDocumentOfProfiles -update
+	$(GO) test ./harness/judge/decide -update
 	$(GO) test ./docs/schema -update
 
 .PHONY: clean

@@ -87,7 +87,7 @@ runs:
           GOBIN=$BIN go install "github.com/idemstorm/idemstorm/cmd/idemstorm@$VERSION"
         elif [ "$CACHED" != true ]; then
           CGO_ENABLED=0 GOFLAGS= GOWORK=off go build -C "$GITHUB_ACTION_PATH" -trimpath -buildvcs=false -o "$BIN/idemstorm" \
-            -ldflags "-X github.com/idemstorm/idemstorm/harness/internal/probe/run.revision=$REVISION" ./cmd/idemstorm
+            -ldflags "-X github.com/idemstorm/idemstorm/harness/probe/run.revision=$REVISION" ./cmd/idemstorm
           echo built=true >> "$GITHUB_OUTPUT"
         fi
         echo "$BIN" >> "$GITHUB_PATH"

@@ -12,15 +12,16 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // anyRun draws runs with every field filled at will, as a damaged or hand-edited run.json may have them; only a status is always
 // one of the four, since a file holds it as a word.
 func anyRun() *rapid.Generator[verdict.Run] {
 	return rapid.MakeCustom[verdict.Run](rapid.MakeConfig{Types: map[reflect.Type]*rapid.Generator[any]{
-		reflect.TypeFor[verdict.Status](): rapid.SampledFrom([]verdict.Status{verdict.NotJudged, verdict.Held, verdict.Violated, verdict.Inconclusive}).AsAny(),
-		reflect.TypeFor[time.Time]():      rapid.Map(rapid.Int64(), func(s int64) time.Time { return time.Unix(s, 0) }).AsAny(),
+		reflect.TypeFor[result.Status](): rapid.SampledFrom([]result.Status{result.NotJudged, result.Held, result.Violated, result.Inconclusive}).AsAny(),
+		reflect.TypeFor[time.Time]():     rapid.Map(rapid.Int64(), func(s int64) time.Time { return time.Unix(s, 0) }).AsAny(),
 	}})
 }
 

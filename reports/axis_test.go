@@ -6,8 +6,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 func TestATimeAxisKeepsOrderAndStaysInside(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/markdown"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Baseline is how the runs of a command differ from earlier runs.
@@ -26,9 +26,9 @@ type Baseline struct {
 func (b Baseline) Save(dir string, runs ...verdict.Run) error {
 	compared := model.Baseline(b)
 	var errs []error
-	var entries []Entry
+	var entries []html.Entry
 	for _, run := range runs {
-		entries = append(entries, Entry{Dir: run.Scenario, Run: run})
+		entries = append(entries, html.Entry{Dir: run.Scenario, Run: run})
 		own := filepath.Join(dir, run.Scenario)
 		page := func(w io.Writer) error { return html.WriteWithBaseline(w, run, &compared) }
 		errs = append(errs, os.MkdirAll(own, 0o755), atomicfile.Write(filepath.Join(own, model.HTMLFile), page))
@@ -44,6 +44,6 @@ func (b Baseline) Save(dir string, runs ...verdict.Run) error {
 }
 
 // WriteText writes the differences in one table.
-func (b Baseline) WriteText(w io.Writer, t Terminal) error {
+func (b Baseline) WriteText(w io.Writer, t terminal.Terminal) error {
 	return terminal.WriteBaseline(w, t, model.Baseline(b))
 }

@@ -9,7 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestTheTerminalAndTheSummaryShowEachDifferenceFromTheBaseline(t *testing.T) {
@@ -17,7 +20,7 @@ func TestTheTerminalAndTheSummaryShowEachDifferenceFromTheBaseline(t *testing.T)
 	b := Baseline{Dir: "runs/monday", Runs: []verdict.Comparison{c}, Missing: []string{"outage"}}
 	dir := t.TempDir()
 	var text bytes.Buffer
-	if err := errors.Join(b.WriteText(&text, Terminal{Width: 120}), b.Save(dir, c.B.Run)); err != nil {
+	if err := errors.Join(b.WriteText(&text, terminal.Terminal{Width: 120}), b.Save(dir, c.B.Run)); err != nil {
 		t.Fatal(err)
 	}
 	summary, err := os.ReadFile(filepath.Join(dir, "summary.md"))
@@ -53,8 +56,8 @@ func TestALimitOnErrorsIsShownAsAShare(t *testing.T) {
 		t.Fatal(err)
 	}
 	var brief, summary, page bytes.Buffer
-	wide := Terminal{Width: 120}
-	err := errors.Join(WriteResult(&brief, wide, run), WriteSummary(&brief, wide, run), WriteMarkdown(&summary, run), WriteHTML(&page, run))
+	wide := terminal.Terminal{Width: 120}
+	err := errors.Join(terminal.WriteResult(&brief, wide, run), terminal.WriteSummary(&brief, wide, run), markdown.WriteMarkdown(&summary, run), html.WriteHTML(&page, run))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
+	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 func timesOf(p50, p99 time.Duration) bench.Times {

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 func TestABenchmarksPageBeginsWithItsResult(t *testing.T) {

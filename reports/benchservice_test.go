@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // around is 400 times between one and two times d.
@@ -40,7 +40,7 @@ func sampleService(file string, claim time.Duration) bench.Measured {
 	first, insert := 4*ms+claim, "insert into k values (?) -- <script>alert(1)</script>"
 	return bench.Measured{
 		Name: "shop", File: file, Claim: "the only statement that writes",
-		Once: bench.Once{Status: verdict.Held, Keys: 1200, By: []string{"the totals of all changes"}, NotChecked: []string{"changes in SQLite"}},
+		Once: bench.Once{Status: result.Held, Keys: 1200, By: []string{"the totals of all changes"}, NotChecked: []string{"changes in SQLite"}},
 		Latency: []bench.Latency{
 			latencyAround(bench.FirstRequest, first), latencyAround(bench.ReplayRequest, 2*ms),
 			latencyAround(bench.KeylessRequest, 4*ms), latencyAround(bench.ProxiedRequest, first+ms/2),
@@ -103,7 +103,7 @@ func TestASavedBenchmarkOfServicesIsShownAsBefore(t *testing.T) {
 
 func TestAServiceThatExecutesTwiceGetsNoFigures(t *testing.T) {
 	m := sampleService("new.yaml", time.Millisecond)
-	m.Once = bench.Once{Status: verdict.Violated, Why: "Key k was executed 2 times"}
+	m.Once = bench.Once{Status: result.Violated, Why: "Key k was executed 2 times"}
 	var both bytes.Buffer
 	if err := terminal.WriteBench(&both, terminal.Terminal{}, serviceResult(m)); err != nil {
 		t.Fatal(err)

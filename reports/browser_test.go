@@ -20,8 +20,8 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // screenshots, when set, is a folder that the browser tests leave pictures of the pages in.

@@ -13,9 +13,10 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/sarif"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/reports/annotations"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/sarif"
 )
 
 // recordedStage reads the stage of `idemstorm test` that has found a mistake. `make mistakes RECORD=1` writes them.
@@ -98,7 +99,7 @@ func TestAnAlertPointsToThePlaceInTheCodeThatTheSQLNames(t *testing.T) {
 			if target == "idemstorm.yaml" { // only then the file is below the working directory
 				t.Chdir("..")
 			} else {
-				t.Chdir("internal")
+				t.Chdir("sarif")
 			}
 			var b strings.Builder
 			err := sarif.WriteSARIF(&b, "test", Combined{Target: target, Stages: []Stage{s}}.Alerts())
@@ -121,9 +122,9 @@ func TestEachReportShowsASourceLineAsText(t *testing.T) {
 	}
 	c := Combined{Target: "idemstorm.yaml", Stages: []Stage{s}}
 	wantParts(t, verdictOf(t, c), "Code", "sarif.go:12 (step 1)", `find(<script>\x1b)`)
-	var annotations strings.Builder
+	var theAnnotations strings.Builder
 	dir := t.TempDir()
-	if err := errors.Join(c.Save(dir), WriteAnnotations(&annotations, c.Alerts())); err != nil {
+	if err := errors.Join(c.Save(dir), annotations.WriteAnnotations(&theAnnotations, c.Alerts())); err != nil {
 		t.Fatal(err)
 	}
 	page, err := os.ReadFile(dir + "/report.html")
@@ -131,5 +132,5 @@ func TestEachReportShowsASourceLineAsText(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantParts(t, string(page), "at sarif.go:12", "html.go:7", "find(&lt;script&gt;")
-	wantParts(t, annotations.String(), "file=sarif.go,line=12,")
+	wantParts(t, theAnnotations.String(), "file=sarif.go,line=12,")
 }

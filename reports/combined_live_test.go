@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 func TestACombinedPageBeginsWithTheFindingAtEveryWidth(t *testing.T) {
@@ -16,11 +16,11 @@ func TestACombinedPageBeginsWithTheFindingAtEveryWidth(t *testing.T) {
 	c := sampleCombined()
 	c.Stages[0] = recordedStage(t, "wallet-check-then-insert")
 	c.Stages = append(c.Stages, recordedStage(t, "shop-key-expires-too-soon"), asking("outage", "It changed.", "visits.n"), reviewing("jobs.tries", "jobs.state"))
-	c.Stages[0].Ledger = verdict.Ledger{}.Add(
-		verdict.Entry{Place: "accounts.balance", Account: verdict.AccountViolation, Why: "takes 25 with each execution", Changes: 1204},
-		verdict.Entry{Place: "visits.n", Account: verdict.AccountQuestion, Changes: 12},
-		verdict.Entry{Place: "orders", Account: verdict.AccountCompared, Changes: 602},
-		verdict.Entry{Place: "customer_sessions.last_request_started_at", Account: verdict.AccountHarmless, Rule: "clock", Changes: 9},
+	c.Stages[0].Ledger = result.Ledger{}.Add(
+		result.Entry{Place: "accounts.balance", Account: result.AccountViolation, Why: "takes 25 with each execution", Changes: 1204},
+		result.Entry{Place: "visits.n", Account: result.AccountQuestion, Changes: 12},
+		result.Entry{Place: "orders", Account: result.AccountCompared, Changes: 602},
+		result.Entry{Place: "customer_sessions.last_request_started_at", Account: result.AccountHarmless, Rule: "clock", Changes: 9},
 	)
 	if err := c.Save(dir); err != nil {
 		t.Fatal(err)

@@ -11,13 +11,14 @@ import (
 
 	reader "github.com/joshdk/go-junit"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/sarif"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/sarif"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestACombinedVerdictPassesOnlyIfEveryStageFinished(t *testing.T) {
@@ -82,9 +83,9 @@ func TestACombinedSummaryFitsOneScreen(t *testing.T) {
 func asking(name, text string, places ...string) Stage {
 	s := combined.Stage{Name: name, Run: new(cleanRun())}
 	for _, place := range places {
-		s.Ask(verdict.Question{
-			Kind: verdict.AmbiguousPlace, Place: place, Text: text, Example: `{"n": 7}`,
-			Fixes: []verdict.Fix{{If: "it only counts", Field: verdict.FieldNotCompared, Value: place, List: true}},
+		s.Ask(result.Question{
+			Kind: result.AmbiguousPlace, Place: place, Text: text, Example: `{"n": 7}`,
+			Fixes: []result.Fix{{If: "it only counts", Field: result.FieldNotCompared, Value: place, List: true}},
 		})
 	}
 	return Stage(s)
@@ -142,7 +143,7 @@ func TestEveryFormatOfAFailedTestNamesAnUnnamedConnection(t *testing.T) {
 	c, dir := sampleCombined(), t.TempDir()
 	c.Stages = slices.Repeat(c.Stages, 4)
 	c.Network.Unnamed = []string{verdict.UnnamedUse + "127.0.0.1:7001"}
-	c.Stages[0].Ledger = verdict.Ledger{{Place: "sessions.seen", Account: verdict.AccountHarmless, Rule: "clock"}}
+	c.Stages[0].Ledger = result.Ledger{{Place: "sessions.seen", Account: result.AccountHarmless, Rule: "clock"}}
 	var summary strings.Builder
 	if err := errors.Join(c.Save(dir), c.WriteSummary(&summary, terminal.Terminal{}, "")); err != nil || !strings.Contains(summary.String(), ":7001") {
 		t.Fatalf("%v:\n%s", err, &summary)

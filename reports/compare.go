@@ -4,12 +4,12 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // CompareFile is the page that SaveComparison writes.
@@ -35,6 +35,6 @@ func (c TestComparison) Save(dir string) error {
 }
 
 // WriteText writes the scenarios, and below them the stages that differ.
-func (c TestComparison) WriteText(w io.Writer, t Terminal) error {
+func (c TestComparison) WriteText(w io.Writer, t terminal.Terminal) error {
 	return terminal.WriteCompared(w, t, model.ComparedTests(c))
 }

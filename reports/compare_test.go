@@ -8,17 +8,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // sampleComparison has a trend of every kind.
 func sampleComparison() verdict.Comparison {
 	a, b := cleanRun(), violatedRun()
-	a.Verdict.Findings[6].Status, b.Verdict.Findings[3].Status = verdict.Violated, verdict.Inconclusive
-	b.Verdict.Findings[6].Status, b.Verdict.Findings[7].Status = verdict.Held, verdict.Held
+	a.Verdict.Findings[6].Status, b.Verdict.Findings[3].Status = result.Violated, result.Inconclusive
+	b.Verdict.Findings[6].Status, b.Verdict.Findings[7].Status = result.Held, result.Held
 	b.Verdict.Doubts = []string{"the generator was late"}
 	return verdict.Compare(
 		verdict.Side{Name: "runs/monday", Run: a, Latency: scattered(1, 10, 10, 10)},

@@ -7,14 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestAConsumerIsDescribedInItsOwnWordsAndKeepsItsNames(t *testing.T) {
@@ -26,7 +27,7 @@ func TestAConsumerIsDescribedInItsOwnWordsAndKeepsItsNames(t *testing.T) {
 			Step: 2, Kind: schedule.Statement, SQL: own, Fault: "cut-before", Saw: "try-again", Final: "done", Tries: 2,
 			Outcome: schedule.Outcome{Violated: []schedule.Violation{invariant.AnsweredUnsaved(contract.StatusAcknowledged)}},
 		}},
-		Ledger: verdict.Ledger{{Place: "dead letters in the request returned 291", Account: verdict.AccountHarmless, Rule: verdict.RuleDeadLetter, Changes: 3}},
+		Ledger: result.Ledger{{Place: "dead letters in the request returned 291", Account: result.AccountHarmless, Rule: result.RuleDeadLetter, Changes: 3}},
 	}
 	c, dir := Combined{Consumer: true, Stages: []Stage{{Name: "crash-points", Crashes: &crashes}}}, t.TempDir()
 	var summary strings.Builder
@@ -66,8 +67,8 @@ func TestTheScenarioOfAConsumerShowsNothingOfHTTP(t *testing.T) {
 	run.Timeline = []verdict.Slot{{ForNS: ms(100), Ended: map[string]int64{"done": 3, "try-again": 2, "lost": 1}}}
 	run.Latency = []stats.Summary{sampleSeries(stats.All, stats.Response, 900, 2), sampleSeries("target try-again", stats.Response, 900, 2)}
 	run.Verdict.Gates, run.Verdict.Findings = nil, []verdict.Finding{
-		{Invariant: "someone-succeeds", Status: verdict.Held, Looked: 5, Unit: "answers"},
-		{Invariant: "at-most-once", Status: verdict.Violated, Violations: []verdict.Violation{{Ops: []history.Ref{{Op: 1}}}}},
+		{Invariant: "someone-succeeds", Status: result.Held, Looked: 5, Unit: "answers"},
+		{Invariant: "at-most-once", Status: result.Violated, Violations: []verdict.Violation{{Ops: []history.Ref{{Op: 1}}}}},
 	}
 	run.Cases = []verdict.Case{{
 		Operation: order(1, 0), Answers: []string{"lost", "try-again", "done"},

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // A test's failure message shows what broke and how to see it again, and none of the tables that are for a run's own terminal.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
@@ -24,10 +24,10 @@ func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
 	if err := c.WriteSummary(&test, terminal.Terminal{}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
-	if err := WriteExploration(&exploration, schedule.Result{Network: network}); err != nil {
+	if err := terminal.WriteExploration(&exploration, schedule.Result{Network: network}); err != nil {
 		t.Fatal(err)
 	}
-	run := terminal.NewPrinter(Terminal{})
+	run := terminal.NewPrinter(terminal.Terminal{})
 	run.Coverage([]verdict.Run{{Network: network}})
 	for _, text := range []string{test.String(), exploration.String(), run.Text.String()} {
 		copied := strings.ReplaceAll(strings.ReplaceAll(text, "\n    ", "\n"), "\\\n", "")

@@ -3,7 +3,7 @@ package reports
 import (
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // EventSchema is the version of RunEvent.

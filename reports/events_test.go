@@ -6,19 +6,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // losing is a stage that asks whether each of some lost changes is work.
 func losing(places ...string) Stage {
-	var questions []verdict.Question
+	var questions []result.Question
 	for _, place := range places {
-		questions = append(questions, verdict.Question{
-			Kind: verdict.AmbiguousPlace, Place: place, Owner: "lost changes", Text: place + " is missing. A failure has lost that change.",
-			Fixes: []verdict.Fix{
-				{If: "it must never be lost", Field: verdict.FieldOnce, Value: place, List: true},
-				{If: "it may be lost", Field: verdict.FieldNotCompared, Value: place, List: true},
+		questions = append(questions, result.Question{
+			Kind: result.AmbiguousPlace, Place: place, Owner: "lost changes", Text: place + " is missing. A failure has lost that change.",
+			Fixes: []result.Fix{
+				{If: "it must never be lost", Field: result.FieldOnce, Value: place, List: true},
+				{If: "it may be lost", Field: result.FieldNotCompared, Value: place, List: true},
 			},
 		})
 	}
@@ -34,7 +36,7 @@ func TestOneEventIsOneQuestionWithItsChangesBelowIt(t *testing.T) {
 	if err := one.Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+	page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 	wantParts(t, string(page), "Question about jobs.id, mails", "– mails is missing.", "once: [jobs.id, mails]")
 
 	first, second := losing("jobs.id", "mails"), losing("parcels")

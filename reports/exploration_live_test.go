@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 )
 
 func TestExplorationPagesOpenWithoutComplaintOrRequestAtEveryWidth(t *testing.T) {

@@ -9,11 +9,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
+	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 const (
@@ -148,7 +148,7 @@ var explorations = map[string]func(io.Writer) error{
 	"lost.html":    func(w io.Writer) error { return html.WriteExplorationHTML(w, lostResult()) },
 	"lost.txt":     func(w io.Writer) error { return terminal.WriteSchedule(w, lostResult().Schedule) },
 	"pairs.html":   func(w io.Writer) error { return html.WritePairsHTML(w, pairsResult()) },
-	"pairs.txt":    func(w io.Writer) error { return WritePairs(w, pairsResult()) },
+	"pairs.txt":    func(w io.Writer) error { return terminal.WritePairs(w, pairsResult()) },
 	"crashed.txt":  func(w io.Writer) error { return terminal.WriteCrashes(w, crashedResult()) },
 }
 

@@ -7,14 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 func wantParts(t *testing.T, text string, parts ...string) {
@@ -28,7 +29,7 @@ func wantParts(t *testing.T, text string, parts ...string) {
 
 func TestAFindingLeadsWithItsHarmAndShowsBothRows(t *testing.T) {
 	run := cleanRun()
-	run.Verdict.Findings = []verdict.Finding{{Invariant: "at-most-once", Status: verdict.Violated, Violations: []verdict.Violation{{
+	run.Verdict.Findings = []verdict.Finding{{Invariant: "at-most-once", Status: result.Violated, Violations: []verdict.Violation{{
 		Harm: "20 new rows in orders instead of 16", Expected: "at most 16 new rows in orders", Seen: "20 new rows in orders",
 		Rows: []history.Row{
 			{Table: evidence.DriftTable, ID: "orders.rows"},
@@ -86,7 +87,7 @@ func TestAMinorFindingComesAfterTheMainQuestion(t *testing.T) {
 
 func TestAFailedRequestOfAScenarioHasTheLogLinesOfItsMoment(t *testing.T) {
 	run, failed := cleanRun(), history.Ref{Op: 7, N: 1}
-	run.Verdict.Findings = []verdict.Finding{{Invariant: "someone-succeeds", Status: verdict.Violated, Violations: []verdict.Violation{{
+	run.Verdict.Findings = []verdict.Finding{{Invariant: "someone-succeeds", Status: result.Violated, Violations: []verdict.Violation{{
 		Harm: "The loser of a race between duplicates was answered 500", Ops: []history.Ref{failed},
 	}}}}
 	run.Logged = []verdict.Logged{{Attempt: history.Ref{Op: 3, N: 1}, Lines: []string{"other"}}, {Attempt: failed, Lines: []string{"duplicate key"}}}

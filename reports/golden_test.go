@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/junit"
-	"github.com/idemstorm/idemstorm/reports/internal/markdown"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/junit"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")

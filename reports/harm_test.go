@@ -6,20 +6,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/cause"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/cause"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func failedRun(invariant string, v verdict.Violation) Stage {
 	run := cleanRun()
-	run.Verdict.Findings = []verdict.Finding{{Invariant: invariant, Status: verdict.Violated, Violations: []verdict.Violation{v}}}
+	run.Verdict.Findings = []verdict.Finding{{Invariant: invariant, Status: result.Violated, Violations: []verdict.Violation{v}}}
 	return Stage{Name: "race", Run: &run}
 }
 
@@ -55,7 +56,7 @@ func TestASummaryWithLittleRoomStillShowsTheSecondCall(t *testing.T) {
 	}
 	v.Parts.Repeats = true
 	finding := model.OutcomeFinding(schedule.Outcome{Violated: []schedule.Violation{v}}, "", contract.WordsOf(false))
-	s := terminal.Screenful{Printer: terminal.NewPrinter(Terminal{}), Room: 6}
+	s := terminal.Screenful{Printer: terminal.NewPrinter(terminal.Terminal{}), Room: 6}
 	if !s.FitFinding(finding) || strings.Count(s.Text.String(), "See you at ten") != 2 {
 		t.Error(s.Text.String())
 	}
@@ -131,7 +132,7 @@ func TestLostWorkIsNeverCalledAnExecution(t *testing.T) {
 }
 
 func TestAPlaceThatMayBeALogDoesNotLeadATest(t *testing.T) {
-	log := failedRun("at-most-once", verdict.Violation{Harm: "2 notes", Offer: verdict.Fix{If: "it is a log", Field: verdict.FieldNotCompared}})
+	log := failedRun("at-most-once", verdict.Violation{Harm: "2 notes", Offer: result.Fix{If: "it is a log", Field: result.FieldNotCompared}})
 	money := failedRun("acked-durable", verdict.Violation{Harm: "no payment"})
 	if got := (Combined{Stages: []Stage{log, money}}).view().Title; got != "no payment" {
 		t.Error(got)

@@ -8,12 +8,13 @@ import (
 	joshdk "github.com/joshdk/go-junit"
 	jstemmer "github.com/jstemmer/go-junit-report/v2/junit"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/junit"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/junit"
 )
 
 // reading is what a parser made of a JUnit file: the status of each test case, by suite and name.
-type reading map[string]verdict.Status
+type reading map[string]result.Status
 
 // parsers are of other projects: what two of them agree on, a CI server will read too.
 var parsers = map[string]func(text string) (reading, string, error){
@@ -22,8 +23,8 @@ var parsers = map[string]func(text string) (reading, string, error){
 		out, failures := reading{}, ""
 		for _, s := range suites {
 			for _, c := range s.Tests {
-				out[s.Name+"/"+c.Name] = map[joshdk.Status]verdict.Status{
-					joshdk.StatusPassed: verdict.Held, joshdk.StatusFailed: verdict.Violated, joshdk.StatusError: verdict.Inconclusive,
+				out[s.Name+"/"+c.Name] = map[joshdk.Status]result.Status{
+					joshdk.StatusPassed: result.Held, joshdk.StatusFailed: result.Violated, joshdk.StatusError: result.Inconclusive,
 				}[c.Status]
 				if c.Status == joshdk.StatusFailed && c.Error != nil {
 					failures += c.Error.Error()
@@ -38,15 +39,15 @@ var parsers = map[string]func(text string) (reading, string, error){
 		out, failures := reading{}, ""
 		for _, s := range suites.Suites {
 			for _, c := range s.Testcases {
-				status := verdict.Held
+				status := result.Held
 				switch {
 				case c.Failure != nil:
-					status = verdict.Violated
+					status = result.Violated
 					failures += c.Failure.Data
 				case c.Error != nil:
-					status = verdict.Inconclusive
+					status = result.Inconclusive
 				case c.Skipped != nil:
-					status = verdict.NotJudged
+					status = result.NotJudged
 				}
 				out[s.Name+"/"+c.Name] = status
 			}

@@ -4,8 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestWhatNoRunHasJudgedIsSaidOnceForEachReason(t *testing.T) {
@@ -17,7 +18,7 @@ func TestWhatNoRunHasJudgedIsSaidOnceForEachReason(t *testing.T) {
 	err := terminal.WriteNotJudged(
 		&b, terminal.Terminal{},
 		run(open("a", "slow_body: missing"), open("b", "users: missing"), verdict.Finding{Invariant: "c", Why: "nothing can be done"}),
-		run(open("a", "slow_body: missing"), open("d", "slow_body: missing"), verdict.Finding{Invariant: "b", Status: verdict.Held}),
+		run(open("a", "slow_body: missing"), open("d", "slow_body: missing"), verdict.Finding{Invariant: "b", Status: result.Held}),
 	)
 	if want := "Not checked: a, d: slow_body: missing\n"; err != nil || b.String() != want {
 		t.Errorf("%q, %v, want %q", b.String(), err, want)

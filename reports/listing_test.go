@@ -5,7 +5,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestAListingKeepsToItsWidthAndLosesNoWord(t *testing.T) {

@@ -8,8 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // rampRun is of a service that takes 1 s for each request from the middle of a ramp on, so that answers come 6 s after they were due.
@@ -23,7 +27,7 @@ func rampRun() verdict.Run {
 	}
 	r.Ramps = []verdict.Ramp{{Phase: "up", UntilNS: ms(4000), From: 100, To: 1500}}
 	r.Verdict.Gates = []verdict.Gate{{
-		Name: "all response p99", Status: verdict.Violated, Limit: dms(250), Value: dms(6000), Low: dms(5900), High: dms(6000), Samples: 6400,
+		Name: "all response p99", Status: result.Violated, Limit: dms(250), Value: dms(6000), Low: dms(5900), High: dms(6000), Samples: 6400,
 		Break: &verdict.Break{Phase: "up", AtNS: ms(2100), Kept: 800, Rate: 870},
 	}}
 	r.Failures = sampleFailures()
@@ -77,7 +81,7 @@ func TestASuiteThatPassesIsSummarisedOnOneScreen(t *testing.T) {
 	run.Verdict.NotChecked, run.Failures = []string{"a table"}, sampleFailures()
 	run.Verdict.Gates = gateRun().Verdict.Gates[1:2]
 	var b bytes.Buffer
-	if err := WriteMarkdown(&b, run, run, run, run); err != nil {
+	if err := markdown.WriteMarkdown(&b, run, run, run, run); err != nil {
 		t.Fatal(err)
 	}
 	if lines := strings.Count(b.String(), "\n"); lines > 24 {
@@ -90,10 +94,10 @@ func TestAScenarioThatCannotRunHereIsToldInOneLine(t *testing.T) {
 	const why = "not run: pgbouncer is not installed"
 	run := verdict.Run{Scenario: "pgbouncer", Verdict: verdict.Verdict{Doubts: []string{why}, Findings: sampleFindings()}}
 	for i := range run.Verdict.Findings {
-		run.Verdict.Findings[i].Status, run.Verdict.Findings[i].Why = verdict.Inconclusive, "the scenario was not run"
+		run.Verdict.Findings[i].Status, run.Verdict.Findings[i].Why = result.Inconclusive, "the scenario was not run"
 	}
 	var b bytes.Buffer
-	if err := WriteSummary(&b, Terminal{}, run); err != nil {
+	if err := terminal.WriteSummary(&b, terminal.Terminal{}, run); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Count(b.String(), "pgbouncer: ") != 1 || !strings.Contains(b.String(), why) {
@@ -104,8 +108,8 @@ func TestAScenarioThatCannotRunHereIsToldInOneLine(t *testing.T) {
 func TestThePagesOfARunShowTheDifferenceFromTheBaseline(t *testing.T) {
 	c, dir := sampleComparison(), t.TempDir()
 	saveErr := Baseline{Dir: "runs/monday", Runs: []verdict.Comparison{c}}.Save(dir, c.B.Run)
-	report, reportErr := os.ReadFile(filepath.Join(dir, c.B.Run.Scenario, HTMLFile))
-	index, indexErr := os.ReadFile(filepath.Join(dir, IndexFile))
+	report, reportErr := os.ReadFile(filepath.Join(dir, c.B.Run.Scenario, model.HTMLFile))
+	index, indexErr := os.ReadFile(filepath.Join(dir, model.IndexFile))
 	if err := errors.Join(saveErr, reportErr, indexErr); err != nil {
 		t.Fatal(err)
 	}

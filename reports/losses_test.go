@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
+	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 // lossyRun held, and lost what its scenario allows.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/metrics"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/metrics"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // SaveMetrics writes the results of runs in the Prometheus text format, as node_exporter's textfile collector reads them: whole or not at

@@ -7,21 +7,22 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // reviewing is a stage that recommends a line for each place. The owner of a place is its table.
 func reviewing(places ...string) Stage {
-	var questions []verdict.Question
+	var questions []result.Question
 	for _, place := range places {
 		owner, column, _ := strings.Cut(place, ".")
-		questions = append(questions, verdict.Question{
-			Kind: verdict.AmbiguousPlace, Place: place, Owner: owner, Text: place + " changed.", Example: fmt.Sprintf("%s {%s: 4 → 5}", owner, column),
-			Fixes: []verdict.Fix{
-				{If: "this is an effect", Field: verdict.FieldOnce, Value: place, List: true},
-				{If: "it only counts", Field: verdict.FieldNotCompared, Value: place, List: true, Recommended: true},
+		questions = append(questions, result.Question{
+			Kind: result.AmbiguousPlace, Place: place, Owner: owner, Text: place + " changed.", Example: fmt.Sprintf("%s {%s: 4 → 5}", owner, column),
+			Fixes: []result.Fix{
+				{If: "this is an effect", Field: result.FieldOnce, Value: place, List: true},
+				{If: "it only counts", Field: result.FieldNotCompared, Value: place, List: true, Recommended: true},
 			},
 		})
 	}
@@ -64,9 +65,9 @@ func TestAFailureNamesTheQuestionsThatItPushesAway(t *testing.T) {
 }
 
 func TestALineThatNeedsATestIsNotOfferedForAcceptanceAgain(t *testing.T) {
-	late := verdict.Ask(verdict.Question{
-		Kind: verdict.LateWork, Place: "points", Text: "points changed late.",
-		Fixes: []verdict.Fix{{If: "requests cause this", Field: "effects_within", Value: "5s", Recommended: true}},
+	late := verdict.Ask(result.Question{
+		Kind: result.LateWork, Place: "points", Text: "points changed late.",
+		Fixes: []result.Fix{{If: "requests cause this", Field: "effects_within", Value: "5s", Recommended: true}},
 	})
 	test := Combined{Target: "shop.yaml", Stages: []Stage{{Name: "explore", Open: late.Open, Questions: late.Questions}}}
 	var again strings.Builder

@@ -8,11 +8,13 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // ofRoutes gives each stage a route of its own, after a check that has passed.
@@ -27,7 +29,7 @@ func ofRoutes(stages ...Stage) (c Combined) {
 func verdictOf(t *testing.T, c Combined) string {
 	t.Helper()
 	var b strings.Builder
-	if err := c.WriteVerdict(&b, Terminal{Width: 80}, HTMLFile); err != nil {
+	if err := c.WriteVerdict(&b, terminal.Terminal{Width: 80}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -53,7 +55,7 @@ func TestTheFindingOfAPairStandsAtBothRoutesUnlessItIsAccepted(t *testing.T) {
 	if err := c.Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+	page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 	wantParts(t, string(page), "At once with "+hold, "At once with "+sell)
 
 	c.Accept = []target.Accepted{{Checks: []string{"serializable"}, Routes: []string{hold}, Reason: "known"}}
@@ -77,7 +79,7 @@ func TestAShortTestShowsTheLimitsOfItsFileAndCountsThoseOfItsSearch(t *testing.T
 		if err := c.Save(dir); err != nil {
 			t.Fatal(err)
 		}
-		page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+		page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 		wantParts(t, string(page), ofFile, ofSearch)
 	}
 }
@@ -86,7 +88,7 @@ func TestAnUnfinishedRouteIsNoQuestion(t *testing.T) {
 	open := asking("race", "It changed by 2.", "visits.n")
 	open.Route = "POST /a"
 	stopped := combined.Stage{Name: "explore", Route: "POST /b"}
-	stopped.Ask(verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
+	stopped.Ask(result.Question{Kind: result.Interrupted, Text: "interrupted"})
 	got := verdictOf(t, ofRoutes(open, Stage(stopped), Stage{Name: "explore", Route: "POST /c", NotRun: "the time was over"}))
 	wantParts(t, got, "1 route with a question, 2 unfinished", "POST /b unfinished: interrupted", "POST /c unfinished: the time was over")
 	if strings.Count(got, "interrupted") != 1 {
@@ -127,7 +129,7 @@ func (*narrowScreen) Columns() int { return 80 }
 
 func TestAScheduleFitsANarrowTerminal(t *testing.T) {
 	var screen narrowScreen
-	if err := WriteSchedule(&screen, racedResult().Schedule); err != nil {
+	if err := terminal.WriteSchedule(&screen, racedResult().Schedule); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.SplitSeq(screen.String(), "\n") {
@@ -159,7 +161,7 @@ func TestALongBodyIsFoldedAboveTheFindings(t *testing.T) {
 			if err := c.Save(dir); err != nil {
 				t.Fatal(err)
 			}
-			page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+			page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 			if strings.Contains(string(page), "<summary>The body of POST /notes</summary>") != folded {
 				t.Errorf("%d routes, with the body %q: folded must be %t", len(c.Routes), body, folded)
 			}

@@ -5,10 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // explanationIn is the lines of the first finding from its heading to its command, without the steps and the spaces.
@@ -36,12 +37,12 @@ func TestExploreAndRunExplainAFindingAsATestDoes(t *testing.T) {
 		alone *strings.Builder
 		err   error
 	}{
-		{race, &raced, WriteSchedule(&raced, race.Orders.Schedule)},
-		{crash, &crashed, WriteCrashes(&crashed, *crash.Crashes)},
-		{storm, &stormed, WriteSummary(&stormed, Terminal{}, *storm.Run)},
+		{race, &raced, terminal.WriteSchedule(&raced, race.Orders.Schedule)},
+		{crash, &crashed, terminal.WriteCrashes(&crashed, *crash.Crashes)},
+		{storm, &stormed, terminal.WriteSummary(&stormed, terminal.Terminal{}, *storm.Run)},
 	} {
 		var test strings.Builder
-		err := Combined{Stages: []Stage{c.stage}}.WriteVerdict(&test, Terminal{}, HTMLFile)
+		err := Combined{Stages: []Stage{c.stage}}.WriteVerdict(&test, terminal.Terminal{}, model.HTMLFile)
 		if err != nil || c.err != nil {
 			t.Fatal(err, c.err)
 		}

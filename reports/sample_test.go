@@ -6,10 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // Hand-made runs: every figure in them is fixed, so that every format can be compared with its golden file.
@@ -73,14 +74,14 @@ func sampleCounts() verdict.Counts {
 
 func sampleFindings() []verdict.Finding {
 	return []verdict.Finding{
-		{Invariant: "at-most-once", Status: verdict.Held, Claimed: true, Looked: 200, Unit: "keys"},
-		{Invariant: "order-audit-match", Status: verdict.Held, Claimed: true, Looked: 200, Unit: "orders"},
-		{Invariant: "acked-durable", Status: verdict.Held, Claimed: true, Looked: 6000, Unit: "acknowledged answers"},
-		{Invariant: "replay-fidelity", Status: verdict.Held, Claimed: true, Looked: 5800, Unit: "replays"},
-		{Invariant: "legal-transitions", Status: verdict.Held, Claimed: true, Looked: 200, Unit: "keys"},
-		{Invariant: "money-conserved", Status: verdict.Held, Claimed: true, Looked: 50, Unit: "accounts"},
-		{Invariant: "fail-open", Status: verdict.NotJudged, Why: "no outage in this scenario"},
-		{Invariant: "erasure", Status: verdict.NotJudged, Why: "nobody was erased"},
+		{Invariant: "at-most-once", Status: result.Held, Claimed: true, Looked: 200, Unit: "keys"},
+		{Invariant: "order-audit-match", Status: result.Held, Claimed: true, Looked: 200, Unit: "orders"},
+		{Invariant: "acked-durable", Status: result.Held, Claimed: true, Looked: 6000, Unit: "acknowledged answers"},
+		{Invariant: "replay-fidelity", Status: result.Held, Claimed: true, Looked: 5800, Unit: "replays"},
+		{Invariant: "legal-transitions", Status: result.Held, Claimed: true, Looked: 200, Unit: "keys"},
+		{Invariant: "money-conserved", Status: result.Held, Claimed: true, Looked: 50, Unit: "accounts"},
+		{Invariant: "fail-open", Status: result.NotJudged, Why: "no outage in this scenario"},
+		{Invariant: "erasure", Status: result.NotJudged, Why: "nobody was erased"},
 	}
 }
 
@@ -184,10 +185,10 @@ func violatedRun() verdict.Run {
 	second.Sentence = "Key " + second.Key + " executed twice for user 9."
 	second.Ops, second.Rows = nil, nil
 	r.Verdict.Findings[0] = verdict.Finding{
-		Invariant: "at-most-once", Status: verdict.Violated, Claimed: true, Looked: 200, Unit: "keys", Count: 61, Violations: []verdict.Violation{v, second},
+		Invariant: "at-most-once", Status: result.Violated, Claimed: true, Looked: 200, Unit: "keys", Count: 61, Violations: []verdict.Violation{v, second},
 	}
 	r.Verdict.Findings[5] = verdict.Finding{
-		Invariant: "money-conserved", Status: verdict.Violated, Claimed: true, Looked: 50, Unit: "accounts", Count: 1,
+		Invariant: "money-conserved", Status: result.Violated, Claimed: true, Looked: 50, Unit: "accounts", Count: 1,
 		Violations: []verdict.Violation{{
 			Sentence: "Account 7 holds 2,100.00 less than its orders that were acknowledged once account for.",
 			Expected: "cash 997,900.00", Seen: "cash 995,800.00", User: 7,
@@ -222,7 +223,7 @@ func outageRun() verdict.Run {
 		{Op: 310, N: 4, Replica: 1, IntendedNS: ms(20200), SentNS: ms(20200), DoneNS: ms(20203), Outcome: history.Returned, Status: 503, Settle: true},
 	}, Answers: []string{"", "", "fresh", "store-down"}}}
 	r.Verdict.Findings = append(r.Verdict.Findings, verdict.Finding{
-		Invariant: "fail-closed", Status: verdict.Violated, Claimed: true, Looked: 412, Unit: "attempts in an outage", Count: 1,
+		Invariant: "fail-closed", Status: result.Violated, Claimed: true, Looked: 412, Unit: "attempts in an outage", Count: 1,
 		Violations: []verdict.Violation{{
 			Sentence: "Attempt 3 of operation 310 got 201 while the key store was out: the route failed open.",
 			Expected: "503 idempotency_store_unavailable, and nothing executed", Seen: "201 and order 77",
@@ -251,7 +252,7 @@ func sampleWindows() []verdict.Window {
 func inconclusiveRun() verdict.Run {
 	r := cleanRun()
 	r.Verdict.Findings[3] = verdict.Finding{
-		Invariant: "replay-fidelity", Status: verdict.Inconclusive, Claimed: true, Looked: 0, Unit: "replays", Why: "the run produced no replay",
+		Invariant: "replay-fidelity", Status: result.Inconclusive, Claimed: true, Looked: 0, Unit: "replays", Why: "the run produced no replay",
 	}
 	r.Verdict.Doubts = []string{"the generator sent 3.1 % of the requests more than 10 ms late: response times are not to be trusted"}
 	return r
@@ -274,7 +275,7 @@ func crashingRun() verdict.Run {
 	const profile = "contract.profile: missing; it names the rules for your answers: ietf, stripe or adr0138"
 	r.Verdict.Findings = append(
 		r.Verdict.Findings,
-		verdict.Finding{Invariant: "stays-up", Status: verdict.Violated, Looked: 2, Unit: "processes", Count: 1, Violations: []verdict.Violation{violation}},
+		verdict.Finding{Invariant: "stays-up", Status: result.Violated, Looked: 2, Unit: "processes", Count: 1, Violations: []verdict.Violation{violation}},
 		verdict.Finding{Invariant: "answer-after_4xx", Why: "refused_body: missing; write a body whose action is refused with 4xx", Addable: true},
 		verdict.Finding{Invariant: "answer-fresh", Why: profile, Addable: true}, verdict.Finding{Invariant: "answer-replay", Why: profile, Addable: true},
 		verdict.Finding{Invariant: "answer-mismatch", Why: profile, Addable: true}, verdict.Finding{Invariant: "answer-in_flight", Why: profile, Addable: true},
@@ -292,9 +293,9 @@ func interruptedRun() verdict.Run {
 func gateRun() verdict.Run {
 	r := cleanRun()
 	r.Verdict.Gates = []verdict.Gate{
-		{Name: "order fresh response p99", Status: verdict.Violated, Limit: dms(10), Value: dms(12), Low: dms(10.8), High: dms(14.5), Samples: 6400},
-		{Name: "order replay response p90", Status: verdict.Held, Limit: dms(60), Value: dms(4.3), Low: dms(4), High: dms(5), Samples: 990},
-		{Name: "checkout fresh response p99", Status: verdict.NotJudged, Limit: dms(60), Samples: 12, Why: "the scenario does not claim it"},
+		{Name: "order fresh response p99", Status: result.Violated, Limit: dms(10), Value: dms(12), Low: dms(10.8), High: dms(14.5), Samples: 6400},
+		{Name: "order replay response p90", Status: result.Held, Limit: dms(60), Value: dms(4.3), Low: dms(4), High: dms(5), Samples: 990},
+		{Name: "checkout fresh response p99", Status: result.NotJudged, Limit: dms(60), Samples: 12, Why: "the scenario does not claim it"},
 	}
 	return r
 }
@@ -322,7 +323,7 @@ func nastyRun() verdict.Run {
 		}
 	}
 	r.Verdict.Findings[1].Why, r.Verdict.Findings[1].Unit, r.Verdict.Findings[1].Invariant = evil, evil, evil
-	r.Verdict.Gates = []verdict.Gate{{Name: evil, Status: verdict.Inconclusive, Why: evil}}
+	r.Verdict.Gates = []verdict.Gate{{Name: evil, Status: result.Inconclusive, Why: evil}}
 	r.Verdict.Doubts = []string{evil}
 	r.Latency = append(r.Latency, stats.Summary{
 		Series: stats.Series{Group: evil, Kind: stats.Kind(evil)}, Count: 3, Max: 1, Clipped: 2,

@@ -7,16 +7,16 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/gobench"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/junit"
-	"github.com/idemstorm/idemstorm/reports/internal/markdown"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/sarif"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/gobench"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/junit"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/sarif"
 )
 
 // Names of the files that SaveBench writes beside bench.File.
@@ -59,7 +59,7 @@ func SaveExplorationHTML(dir string, r schedule.Result) error {
 }
 
 // SaveOverview writes index.html into dir.
-func SaveOverview(dir string, found []RunEntry) error {
+func SaveOverview(dir string, found []html.RunEntry) error {
 	return atomicfile.Write(filepath.Join(dir, model.IndexFile), func(w io.Writer) error { return html.WriteOverview(w, found) })
 }
 
@@ -87,7 +87,7 @@ func SaveAll(dir string, run verdict.Run) error {
 
 // SaveIndex writes the reports over several runs, each of which has been saved in a directory of its own: index.html, junit.xml,
 // results.sarif and summary.md.
-func SaveIndex(dir string, entries []Entry) error {
+func SaveIndex(dir string, entries []html.Entry) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("save index: %w", err)
 	}

@@ -6,8 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // cutOff names the tables that are wider than a desktop's window, and those whose p99 needs scrolling in any window.
@@ -34,7 +35,7 @@ func TestNoTableIsCutOnADesktopAndAPhoneShowsP99(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := startBrowser(t)
-	for _, page := range []string{IndexFile, CompareFile, filepath.Join(run.Scenario, HTMLFile), filepath.Join(violatedRun().Scenario, HTMLFile)} {
+	for _, page := range []string{model.IndexFile, CompareFile, filepath.Join(run.Scenario, model.HTMLFile), filepath.Join(violatedRun().Scenario, model.HTMLFile)} {
 		for _, w := range []window{{"desktop", 1280, "light"}, {"phone", 390, "light"}} {
 			if cut := ask[[]string](t, b, filepath.Join(dir, page), w, cutOff); len(cut) > 0 {
 				t.Errorf("%s on a %s: %q", page, w.name, cut)

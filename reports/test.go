@@ -6,16 +6,16 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/junit"
-	"github.com/idemstorm/idemstorm/reports/internal/markdown"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/sarif"
-	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/junit"
+	"github.com/idemstorm/idemstorm/reports/markdown"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/sarif"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Combined is the result of `idemstorm test`, with the methods that show it. See combined.Result.
@@ -95,7 +95,7 @@ func save[V any](dir, file string, v V, write func(io.Writer, V) error) error {
 }
 
 // Alerts are the findings, the accepted ones too.
-func (c Combined) Alerts() []Alert {
+func (c Combined) Alerts() []model.Alert {
 	if len(c.Routes) > 0 {
 		return model.NewRoutes(c.Result(), model.UnknownDir).Alerts()
 	}
@@ -106,7 +106,7 @@ func (c Combined) view() model.Test { return model.NewTest(c.Result(), model.Unk
 
 // WriteLastStage writes the result of the newest stage in one line. For a test of several routes, that line says how
 // the route of the stage stands.
-func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
+func (c Combined) WriteLastStage(w io.Writer, t terminal.Terminal) error {
 	return terminal.WriteLastStage(w, t, c.Result())
 }
 
@@ -114,16 +114,16 @@ func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 func (c Combined) TierLine(t combined.Tier) string { return model.TierLine(c.Result(), t) }
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
-func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
+func (c Combined) WriteRejudged(w io.Writer, t terminal.Terminal, dir string, notes []string) error {
 	return terminal.WriteRejudged(w, t, c.Result(), dir, notes)
 }
 
 // WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
-func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
+func (c Combined) WriteSummary(w io.Writer, t terminal.Terminal, report string) error {
 	return terminal.WriteTest(w, t, c.Result(), report, false)
 }
 
 // WriteVerdict is WriteSummary for a reader who has seen no stages. It names the routes instead of stages and checks.
-func (c Combined) WriteVerdict(w io.Writer, t Terminal, report string) error {
+func (c Combined) WriteVerdict(w io.Writer, t terminal.Terminal, report string) error {
 	return terminal.WriteTest(w, t, c.Result(), report, true)
 }

@@ -10,10 +10,14 @@ import (
 
 	reader "github.com/joshdk/go-junit"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 const seenTwice = "2 new rows in orders instead of 1."
@@ -39,7 +43,7 @@ func tiered(route string, passed int) []Stage {
 }
 
 // changed gives the n-th stage a result, and questions.
-func changed(stages []Stage, n int, orders *schedule.Result, questions ...verdict.Question) []Stage {
+func changed(stages []Stage, n int, orders *schedule.Result, questions ...result.Question) []Stage {
 	s := combined.Stage(stages[n])
 	s.NotRun, s.Orders = "", orders
 	s.Ask(questions...)
@@ -49,10 +53,10 @@ func changed(stages []Stage, n int, orders *schedule.Result, questions ...verdic
 
 func unconfirmedRoute(route string) []Stage {
 	seen := &schedule.Result{Schedules: 2}
-	seen.SetDoubts(verdict.Ask(verdict.Question{
-		Kind: verdict.Unconfirmed, Owner: "at-most-once", Text: seenTwice + " The test ended before it could confirm that; run it again",
+	seen.SetDoubts(verdict.Ask(result.Question{
+		Kind: result.Unconfirmed, Owner: "at-most-once", Text: seenTwice + " The test ended before it could confirm that; run it again",
 	}))
-	return changed(tiered(route, 4), 4, seen, verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
+	return changed(tiered(route, 4), 4, seen, result.Question{Kind: result.Interrupted, Text: "interrupted"})
 }
 
 func failedRoute(route string) []Stage {
@@ -60,7 +64,7 @@ func failedRoute(route string) []Stage {
 }
 
 func askingRoute(route string) []Stage {
-	question := verdict.Question{Kind: verdict.AmbiguousPlace, Place: "visits.n", Text: "It changed by 2."}
+	question := result.Question{Kind: result.AmbiguousPlace, Place: "visits.n", Text: "It changed by 2."}
 	return changed(tiered(route, 3), 1, &schedule.Result{Complete: true, Schedules: 4}, question)
 }
 
@@ -79,11 +83,11 @@ func formatsOf(t *testing.T, c Combined) map[string]string {
 	t.Helper()
 	dir := t.TempDir()
 	var verbose strings.Builder
-	if err := errors.Join(c.Save(dir), c.WriteSummary(&verbose, Terminal{}, HTMLFile)); err != nil {
+	if err := errors.Join(c.Save(dir), c.WriteSummary(&verbose, terminal.Terminal{}, model.HTMLFile)); err != nil {
 		t.Fatal(err)
 	}
 	texts := map[string]string{"terminal": verdictOf(t, c), "verbose": verbose.String()}
-	for _, file := range []string{HTMLFile, MarkdownFile, JUnitFile} {
+	for _, file := range []string{model.HTMLFile, model.MarkdownFile, model.JUnitFile} {
 		text, err := os.ReadFile(filepath.Join(dir, file))
 		if err != nil {
 			t.Fatal(err)
@@ -96,7 +100,7 @@ func formatsOf(t *testing.T, c Combined) map[string]string {
 func TestAStoppedRouteNamesTheTiersThatItHasPassed(t *testing.T) {
 	late := tiered("", 2)
 	late[2].NotRun, late[2].OutOfTime = "the time was over", true
-	cut := changed(tiered("", 1), 1, &schedule.Result{Schedules: 1}, verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
+	cut := changed(tiered("", 1), 1, &schedule.Result{Schedules: 1}, result.Question{Kind: result.Interrupted, Text: "interrupted"})
 	for want, stages := range map[string][]Stage{
 		"interrupted; passed so far: retries and races, failures between effects": tiered("", 5),
 		"the time was over; passed so far: retries and races":                     late,
@@ -180,7 +184,7 @@ func TestAPairFailsItsTierAtBothRoutes(t *testing.T) {
 
 func TestAFindingIsTheSameInEitherPartOfItsStage(t *testing.T) {
 	broken := recordedStage(t, "shop-answer-saved-after-commit").Crashes
-	var first Alert
+	var first model.Alert
 	for _, parts := range [][]int{{2}, {5}, {2, 5}} {
 		c, dir := ofTiers(tiered("", 6)), t.TempDir()
 		for _, n := range parts {
@@ -190,11 +194,11 @@ func TestAFindingIsTheSameInEitherPartOfItsStage(t *testing.T) {
 		if len(alerts) != 1 {
 			t.Fatalf("in %v: %+v", parts, alerts)
 		}
-		if first == (Alert{}) {
+		if first == (model.Alert{}) {
 			first = alerts[0]
 		}
 		saveErr := c.Save(dir)
-		suites, err := reader.IngestFile(filepath.Join(dir, JUnitFile))
+		suites, err := reader.IngestFile(filepath.Join(dir, model.JUnitFile))
 		if err := errors.Join(saveErr, err); err != nil {
 			t.Fatal(err)
 		}
@@ -207,7 +211,7 @@ func TestAFindingIsTheSameInEitherPartOfItsStage(t *testing.T) {
 
 func TestTheLikeliestRacesClaimNoBound(t *testing.T) {
 	var page strings.Builder
-	if err := WriteExplorationHTML(&page, *tiered("", 2)[1].Orders); err != nil {
+	if err := html.WriteExplorationHTML(&page, *tiered("", 2)[1].Orders); err != nil {
 		t.Fatal(err)
 	}
 	wantParts(t, page.String(), "Only the likeliest races: 4 of them run")

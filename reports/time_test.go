@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 )
 
 func TestASummarySpeaksOfTimeOnlyWhereThatHelps(t *testing.T) {
@@ -18,12 +18,12 @@ func TestASummarySpeaksOfTimeOnlyWhereThatHelps(t *testing.T) {
 		}
 		return Stage{Name: "explore", Orders: &r}
 	}
-	ended := func(kind verdict.QuestionKind, text string) Stage {
-		s := combined.Stage{Name: "race", OutOfTime: kind == verdict.TimeOver}
-		s.Ask(verdict.Question{Kind: kind, Text: text})
+	ended := func(kind result.QuestionKind, text string) Stage {
+		s := combined.Stage{Name: "race", OutOfTime: kind == result.TimeOver}
+		s.Ask(result.Question{Kind: kind, Text: text})
 		return Stage(s)
 	}
-	question, late := asking("race", "It grows.", "visits.n"), ended(verdict.TimeOver, "the time was over")
+	question, late := asking("race", "It grows.", "visits.n"), ended(result.TimeOver, "the time was over")
 	failed := Stage{Name: "pair", Orders: &schedule.Result{Schedules: 1, Afterwards: []schedule.Violation{{Invariant: "at-most-once"}}}}
 	for name, c := range map[string]struct {
 		stages       []Stage
@@ -36,8 +36,8 @@ func TestASummarySpeaksOfTimeOnlyWhereThatHelps(t *testing.T) {
 		"a question, more orders": {[]Stage{search(time.Minute), question}, "It grows.", "More time"},
 		"a failure":               {[]Stage{failed, late}, "Failed", "More time"},
 		"the time was over":       {[]Stage{late}, "More time would add: the rest of race. Try --time", "? race"},
-		"a signal is no question": {[]Stage{ended(verdict.Interrupted, "interrupted")}, "Not run: the rest of race", "? race"},
-		"a busy machine":          {[]Stage{ended(verdict.Disturbed, "too busy")}, "Idemstorm could not finish a check", "question"},
+		"a signal is no question": {[]Stage{ended(result.Interrupted, "interrupted")}, "Not run: the rest of race", "? race"},
+		"a busy machine":          {[]Stage{ended(result.Disturbed, "too busy")}, "Idemstorm could not finish a check", "question"},
 	} {
 		if got := summaryOf(t, c.stages...); !strings.Contains(got, c.says) || strings.Contains(got, c.silent) {
 			t.Errorf("%s:\n%s", name, got)

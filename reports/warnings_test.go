@@ -5,7 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // warnedRoute has passed all tiers, with one wrong answer.
@@ -25,10 +26,10 @@ func TestAWarningHasItsOwnMarkInEachFormat(t *testing.T) {
 			t.Errorf("exit code %d", c.Exit())
 		}
 		texts := formatsOf(t, c)
-		for _, format := range []string{"terminal", "verbose", HTMLFile, MarkdownFile} {
+		for _, format := range []string{"terminal", "verbose", model.HTMLFile, model.MarkdownFile} {
 			wantParts(t, texts[format], "! ", "between duplicates was answered 500", "--strict")
 		}
-		wantParts(t, texts[JUnitFile], `failures="0"`)
+		wantParts(t, texts[model.JUnitFile], `failures="0"`)
 		dir := t.TempDir()
 		if err := c.Save(dir); err != nil {
 			t.Fatal(err)

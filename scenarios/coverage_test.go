@@ -3,7 +3,7 @@ package scenarios
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // A fault that no scenario uses is never measured.

@@ -3,9 +3,9 @@ package scenarios
 import (
 	"fmt"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 const kindFailover = "failover"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // withFaults is the good scenario with a standby and other faults, as lines of YAML.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
 )
 
 // lead is the time that faults get to begin before a phase that has no start of its own.

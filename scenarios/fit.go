@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 const (

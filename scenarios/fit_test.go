@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
 )
 
 func TestFittedScenariosAreValidAndDoNotOverloadTheService(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 

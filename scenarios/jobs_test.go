@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 func TestForAJobTheOutageOfTheProviderComesFirst(t *testing.T) {

@@ -3,8 +3,8 @@ package scenarios
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // A service that keeps everything in Redis is not judged by what happens to a SQL database, and its requests are slowed down on their way to Redis.

@@ -62,5 +62,5 @@ done
 echo
 [ -f "$work/page" ] && cat "$work/page"
 echo
-echo "rules alone, in memory (go test ./harness/internal/judge/invariant -run '^$' -bench RulesAlone):"
-go test ./harness/internal/judge/invariant -run '^$' -bench RulesAlone -benchtime 2s -count "$runs" | awk '/^Benchmark/ { print "  " $5, $6 }'
+echo "rules alone, in memory (go test ./harness/judge/invariant -run '^$' -bench RulesAlone):"
+go test ./harness/judge/invariant -run '^$' -bench RulesAlone -benchtime 2s -count "$runs" | awk '/^Benchmark/ { print "  " $5, $6 }'

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
-	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 )
 
 func must[T any](value T, err error) T {

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 rounds=${1:-3}
 go build -o bin/idemstorm ./cmd/idemstorm
 
-go test -tags live -run '^$' -bench Schedule -benchtime 5x -count "$rounds" ./harness/internal/live |
+go test -tags live -run '^$' -bench Schedule -benchtime 5x -count "$rounds" ./harness/tests/live |
 	sed -n 's/^BenchmarkSchedule[^ ]*[ \t]*[0-9]*[ \t]*/schedule: /p'
 
 # seen NAME FLAGS…: what one search came to, in one line.

@@ -17,4 +17,4 @@ for scenario in $(grep -l '^faults:' scenarios/*.yaml | xargs -n 1 basename -s .
 done
 go run ./cmd/bench/recovery "$work/runs" >"$work/recovery.json"
 mv "$work/recovery.json" docs/reference/recovery.json
-go test ./harness/internal/testbed/fault -run TestTheTableOfFaults -update
+go test ./harness/testbed/fault -run TestTheTableOfFaults -update

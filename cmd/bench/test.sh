@@ -26,7 +26,7 @@ if [ "$baseline" = unsealed ] || [ "$baseline" = none ]; then released=$idemstor
 cd "$(dirname "$0")/../.."
 . target/published/applications/install.sh
 . cmd/bench/memory.sh
-version=$(sed -n 's/^const Version = //p' harness/internal/target/target.go)
+version=$(sed -n 's/^const Version = //p' harness/target/target.go)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 if [ -z "${released:-}" ]; then

@@ -11,8 +11,8 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/accept"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 )
 
 func newAcceptCommand() *cobra.Command {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/sarif"
 )
 
 // actionStep runs one step of action.yml. It returns what the step hands to later ones: outputs, variables and folders for PATH.
@@ -55,9 +56,9 @@ func TestTargetsAndJobsHaveCategoriesOfTheirOwn(t *testing.T) {
 		"TARGET=idemstorm.yaml JOB=0 JOBS=1": "", "TARGET=a/b|$c.yaml JOB=0 JOBS=1": "a/b--c.yaml/", "TARGET=idemstorm.yaml JOB=1 JOBS=2": "1/",
 	} {
 		r := runner{dir: t.TempDir(), env: os.Environ()}
-		var sarif bytes.Buffer
-		err := reports.WriteSARIF(&sarif, "test", nil)
-		if err := errors.Join(err, os.WriteFile(filepath.Join(r.dir, "results.sarif"), sarif.Bytes(), 0o600)); err != nil {
+		var theSarif bytes.Buffer
+		err := sarif.WriteSARIF(&theSarif, "test", nil)
+		if err := errors.Join(err, os.WriteFile(filepath.Join(r.dir, "results.sarif"), theSarif.Bytes(), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		r.run(t, script, append(strings.Fields(env), "OUT=.")...)

@@ -12,8 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/benchmark"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func newBenchClaimCommand() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/benchmark"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
 )
 
 func newBenchExplorerCommand() *cobra.Command {

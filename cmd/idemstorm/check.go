@@ -6,7 +6,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/prompt"
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func newCheckCommand() *cobra.Command {

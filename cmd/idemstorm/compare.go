@@ -8,7 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/compare"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func newCompareCommand() *cobra.Command {

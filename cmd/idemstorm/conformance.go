@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/conform"
-	"github.com/idemstorm/idemstorm/harness/conformance"
+	"github.com/idemstorm/idemstorm/cmd/internal/conformance"
 )
 
 func newConformanceCommand() *cobra.Command {

@@ -12,10 +12,10 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/explorer"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // commandAgain returns the command line that repeats an exploration. It leaves out the flags that only affect the output.
@@ -37,7 +37,7 @@ func commandAgain(cmd *cobra.Command) string {
 		case value == "false":
 			words = append(words, "--"+name+"=false")
 		default:
-			words = append(words, "--"+name, harness.Quote(value))
+			words = append(words, "--"+name, run.Quote(value))
 		}
 	}
 	return strings.Join(words, " ")

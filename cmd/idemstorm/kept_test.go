@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/docs/schema"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -25,11 +26,11 @@ func TestARunOfTheFirstVersionIsJudgedAsItWas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now, err := harness.Judge(dir)
+	now, err := run.Judge(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	was := map[string]verdict.Status{}
+	was := map[string]result.Status{}
 	for _, f := range before.Verdict.Findings {
 		was[f.Invariant] = f.Status
 	}
@@ -66,7 +67,7 @@ func TestTheFilesOfTheFirstVersionFitTheirSchemas(t *testing.T) {
 func TestAFileOfANewerVersionIsRefusedInOneLine(t *testing.T) {
 	load := map[string]func(path string) error{
 		"run.json": func(path string) error {
-			_, err := harness.Judge(filepath.Dir(path))
+			_, err := run.Judge(filepath.Dir(path))
 			return err
 		},
 		"evidence.json": func(path string) error {

@@ -14,7 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/interrupt"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	programs "github.com/idemstorm/idemstorm/harness/process"
+	programs "github.com/idemstorm/idemstorm/harness/base/process"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 

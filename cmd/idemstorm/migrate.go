@@ -9,7 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/bundled"
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/migrations"
 )
 

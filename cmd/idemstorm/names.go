@@ -6,8 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/target/zoo"
 )
@@ -30,7 +31,7 @@ var flagChoices = map[string]func() []choice{
 	"variant":   variantChoices,
 	"strategy":  func() []choice { return plainChoices(contract.StrategyNames()) },
 	"case":      func() []choice { return plainChoices(caseNames()) },
-	"fault":     func() []choice { return plainChoices(harness.CrashFaults()) },
+	"fault":     func() []choice { return plainChoices(crashes.Faults()) },
 	"isolation": func() []choice { return plainChoices([]string{"read committed", "repeatable read", "serializable"}) },
 	"route":     func() []choice { return plainChoices([]string{"order", "checkout"}) },
 	"log-level": func() []choice { return plainChoices([]string{"debug", "info", "warn", "error"}) },
@@ -78,10 +79,10 @@ func variantChoices() (out []choice) {
 }
 
 func caseNames() (names []string) {
-	for _, c := range harness.Cases {
+	for _, c := range rig.Cases {
 		names = append(names, c.Name)
 	}
-	return append(names, harness.WebhookCase.Name)
+	return append(names, rig.WebhookCase.Name)
 }
 
 // completeFrom completes a word from a list of names. It leaves out names that are on the command line already.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/idemstorm/idemstorm/harness/payment"
+	"github.com/idemstorm/idemstorm/harness/provider/payment"
 )
 
 func newProviderCommand() *cobra.Command {

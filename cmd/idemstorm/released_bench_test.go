@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func TestReleasedBenchmarksOpenWhole(t *testing.T) {
@@ -29,7 +30,7 @@ func TestReleasedBenchmarksOpenWhole(t *testing.T) {
 			t.Errorf("saved again (-was +is):\n%s", diff)
 		}
 		var text bytes.Buffer
-		if err := reports.WriteBench(&text, reports.Terminal{}, r); err != nil {
+		if err := terminal.WriteBench(&text, terminal.Terminal{}, r); err != nil {
 			t.Fatal(err)
 		}
 		said := strings.Join(strings.Fields(text.String()), " ")

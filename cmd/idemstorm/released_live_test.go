@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func TestReleasedExplorationsAndTestsKeepTheirVerdicts(t *testing.T) {

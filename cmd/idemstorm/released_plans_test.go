@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 

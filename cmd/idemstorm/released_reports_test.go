@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/compare"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/reports/html"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -24,11 +24,11 @@ func TestReleasedRunsAndTheirScenariosStillGiveReports(t *testing.T) {
 				return err
 			}
 			runs++
-			_, scenarioErr := scenarios.Load(filepath.Join(dir, harness.FileScenario))
+			_, scenarioErr := scenarios.Load(filepath.Join(dir, run.FileScenario))
 			saved, savedErr := verdict.Load(dir)
-			again, againErr := harness.Judge(dir)
+			again, againErr := run.Judge(dir)
 			var before, now bytes.Buffer
-			if err := errors.Join(scenarioErr, savedErr, againErr, reports.WriteHTML(&before, saved), reports.WriteHTML(&now, again)); err != nil {
+			if err := errors.Join(scenarioErr, savedErr, againErr, html.WriteHTML(&before, saved), html.WriteHTML(&now, again)); err != nil {
 				return err
 			}
 			const line = `<path class="curve median" d="M`

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // released has a folder for each release, with files that its program wrote for the service in testdata/node. Never update them.
@@ -100,13 +101,13 @@ func TestReleasedRunsKeepTheirVerdicts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			now, err := harness.Judge(filepath.Join(dir, name))
+			now, err := run.Judge(filepath.Join(dir, name))
 			if err != nil || now.Verdict.Exit() != exit || now.Verdict.Partial || now.Counts.Attempts != before.Counts.Attempts {
 				t.Errorf("%s: %v; %s; %q", name, err, now.Verdict.Sentence(), now.Verdict.Doubts)
 			}
 			for _, was := range before.Verdict.Findings {
 				same := func(f verdict.Finding) bool { return f.Invariant == was.Invariant && f.Status == was.Status }
-				judged := was.Status == verdict.Held || was.Status == verdict.Violated
+				judged := was.Status == result.Held || was.Status == result.Violated
 				if judged && !slices.ContainsFunc(now.Verdict.Findings, same) {
 					t.Errorf("%s: %s is no longer %v", name, was.Invariant, was.Status)
 				}

@@ -5,7 +5,7 @@ package main
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func TestReleasedTestsOfVersion4KeepTheirVerdicts(t *testing.T) {

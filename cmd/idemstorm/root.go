@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 func newRootCommand() *cobra.Command {
@@ -25,7 +25,7 @@ For the guides and the reference, run: idemstorm help manual`,
   idemstorm test                                  # again, from the saved idemstorm.yaml
   idemstorm run --suite quick --p99 250ms         # races and outages, with a limit on latency
   idemstorm bench claim --target idemstorm.yaml   # p50 and p99 of your service`,
-		Version:       harness.Version(),
+		Version:       run.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // finish adds shell completion and suggestions for misspelled names to a command and to all commands below it.

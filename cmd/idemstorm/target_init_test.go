@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 func TestASignalEndsInitWhileItReads(t *testing.T) {

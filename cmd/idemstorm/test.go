@@ -11,8 +11,8 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/draft"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/testrun"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 func newTestCommand() *cobra.Command {

@@ -7,18 +7,17 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
 # Nearly every test with the tag live starts servers, and waits for them now and then. Two packages more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 # The first one runs every cases.yaml.
-SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/internal/endtoend ./harness/internal/live ./cmd/bench \
-  ./target/cases/services ./target/published/examples ./target/samples/api ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/tests/endtoend ./harness/tests/live ./cmd/bench \
+  ./target/cases/services ./target/published/examples ./target/samples/api ./harness/engine/explore ./harness/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
 TEST = $(GO) test -vet=off -timeout 3h
 
 # The tests of this package run whole stages. make test takes the rows of its table that use new keys, and make test-all takes all.
-QUICK := ./harness/internal/quick
+QUICK := ./harness/tests/quick
 
 # These tests type-check the whole module, as a linter does.
-GUARD_OF_NAMES := ./cmd/internal/apiguard
 GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyTheLoopRunsAStage
 
 # These tests send load, and expect a verdict that a busy machine does not give. They run when all others have ended.
@@ -36,7 +35,7 @@ comma := ,
 LIVE = $(call packages-with,live,)
 
 # The tests of the benchmarks' parts wait for make test-all too. make test runs a whole benchmark.
-BENCH_PARTS := ./cmd/bench/... ./harness/bench/... ./harness/internal/growth
+BENCH_PARTS := ./cmd/bench/... ./harness/bench/... ./harness/tests/growth
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
 $(BIN) test test-all check mistakes consumers: export GOGC ?= 400
@@ -54,7 +53,7 @@ rows:
 	$(TEST) -run '^TestVerdicts$$/./^row$$/^new-key$$' $(QUICK)
 
 unit:
-	$(TEST) -p $(PACKAGES) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(GUARD_OF_NAMES) $(LATER)))
+	$(TEST) -p $(PACKAGES) -skip '^($(GUARDS_OF_OWNERS))$$' $$($(GO) list ./... | $(call without,$(QUICK) $(LATER)))
 
 # Debian has neither MySQL nor MongoDB. Where one cannot be installed, CI fails; elsewhere the last line names it.
 NEED_CONDA := bash cmd/scripts/need-conda
@@ -94,25 +93,24 @@ alongside:
 .PHONY: mysql-protocol
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags live ./harness/internal/store/server/mysql ./harness/internal/wire/mysql ./harness/snapshot ./harness/internal/store/capture ./harness/internal/store/mysql; \
-	  $(TEST) -tags live -run 'MySQL|LoopbackOnly' ./harness/internal/engine/explore ./harness/internal/testbed ./harness/internal/store/drivers; \
+	  $(TEST) -tags live ./harness/store/server/mysql ./harness/wire/mysql ./harness/store/capture ./harness/store/mysql; \
+	  $(TEST) -tags live -run 'MySQL|LoopbackOnly' ./harness/engine/explore ./harness/testbed ./harness/store/drivers; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
 mongo: ### services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags live,mongo -run MongoDB ./harness/internal/live ./harness/internal/store/capture ./harness/internal/store/drivers; \
+	  $(TEST) -tags live,mongo -run MongoDB ./harness/tests/live ./harness/store/capture ./harness/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: race-core
 race-core: ### the proxies, the load generator and the explorer's scheduler under the race detector; part of make test-all
-	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/internal/wire/... ./harness/internal/engine/loadgen ./harness/internal/testbed/trigger/http1 ./harness/internal/command/stages ./harness/internal/engine/pool
-	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
+	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/engine/loadgen ./harness/testbed/trigger/http1 ./harness/stages ./harness/engine/pool
+	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/engine/explore
 
 .PHONY: guards
 guards:
-	$(TEST) $(GUARD_OF_NAMES)
-	$(TEST) -run '^($(GUARDS_OF_OWNERS))$$' ./harness/internal/engine/operation
+	$(TEST) -run '^($(GUARDS_OF_OWNERS))$$' ./harness/engine/operation
 
 .PHONY: vet
 vet:

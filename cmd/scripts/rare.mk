@@ -3,7 +3,7 @@
 .PHONY: mysql
 mysql: mysql-protocol ### what the other tests do with MariaDB, with MySQL's own server
 	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags live -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
+	  $(TEST) -tags live -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/tests/live
 
 .PHONY: stores
 stores: ### a few tests with the oldest and the newest version of each store. Others: make stores STORES=postgresql=14
@@ -86,7 +86,7 @@ CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 corpus: mistakes ### record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
 	@$(MAKE) --no-print-directory earned KEEP=runs/earned
-	$(GO) test -count 1 ./harness/internal/judge/corpus \
+	$(GO) test -count 1 ./harness/judge/corpus \
 	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
 	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
 
@@ -122,7 +122,7 @@ large: ### explore a shop with long requests, correct and with six mistakes (doc
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	cd target/cases/services/large && npm ci --no-audit --no-fund --ignore-scripts
-	go test -tags live ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
+	go test -tags live ./harness/tests/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
 applications: $(BIN) ### install four real applications, and test them unchanged: see docs/results/services.md

@@ -19,12 +19,12 @@ type source struct {
 
 // folders are the packages whose types stand in files, from the root of the repository.
 var folders = []string{
-	"harness/internal/facts/history", "harness/internal/facts/verdict", "harness/internal/facts/evidence",
-	"harness/internal/base/stats", "harness/internal/facts/schedule", "harness/internal/engine/workload",
-	"harness/internal/testbed/fault", "harness/internal/target", "harness/internal/judge/invariant", "harness/bench",
-	"harness/internal/command/trials", "harness/internal/judge/combined", "scenarios", "reports",
-	"harness/internal/facts/result", "harness/internal/provider/mailbox", "harness/internal/provider/webhook",
-	"harness/internal/provider/joblib",
+	"harness/facts/history", "harness/facts/verdict", "harness/facts/evidence",
+	"harness/base/stats", "harness/facts/schedule", "harness/engine/workload",
+	"harness/testbed/fault", "harness/target", "harness/judge/invariant", "harness/bench",
+	"harness/trials", "harness/judge/combined", "scenarios", "reports",
+	"harness/facts/result", "harness/provider/mailbox", "harness/provider/webhook",
+	"harness/provider/joblib",
 }
 
 func readSource(t *testing.T) source {

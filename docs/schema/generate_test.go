@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // object is a JSON object of a schema.
@@ -26,7 +26,7 @@ var (
 	timeType     = reflect.TypeFor[time.Time]()
 	durationType = reflect.TypeFor[time.Duration]()
 	planDuration = reflect.TypeFor[workload.Duration]()
-	statusType   = reflect.TypeFor[verdict.Status]()
+	statusType   = reflect.TypeFor[result.Status]()
 	bytesType    = reflect.TypeFor[[]byte]()
 )
 

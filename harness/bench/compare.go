@@ -3,7 +3,7 @@ package bench
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // Limits are how much worse a benchmark may be than an earlier one, as a share of it. A metric with a nil limit is not judged.
@@ -23,9 +23,9 @@ type Change struct {
 // Gate is a limit on a change. It is violated only if the whole interval lies beyond the limit and beyond the noise. It holds only if the whole
 // interval lies within the limit. Otherwise there is too little data.
 type Gate struct {
-	Status verdict.Status `json:"status"`
-	Limit  float64        `json:"limit"`
-	Why    string         `json:"why,omitempty"` // of an inconclusive one
+	Status result.Status `json:"status"`
+	Limit  float64       `json:"limit"`
+	Why    string        `json:"why,omitempty"` // of an inconclusive one
 }
 
 // Comparison compares a later benchmark with an earlier one.
@@ -108,14 +108,14 @@ func (l Limits) gate(c Change, floor []Change) Gate {
 	if c.Metric == Throughput.Name {
 		most = 1 / (1 - *limit)
 	}
-	g := Gate{Status: verdict.Inconclusive, Limit: *limit}
+	g := Gate{Status: result.Inconclusive, Limit: *limit}
 	switch {
 	case worse.Runs == 0:
 		g.Why = "no run has the samples for it"
 	case !worse.Known || !c.Effect.Noise.Known:
 		g.Why = "too few runs for an interval"
 	case worse.High <= most:
-		g.Status = verdict.Held
+		g.Status = result.Held
 	case worse.Low <= most:
 		g.Why = "the interval reaches over the limit"
 	case worse.Low <= c.Effect.Noise.Reach:
@@ -125,22 +125,22 @@ func (l Limits) gate(c Change, floor []Change) Gate {
 	}):
 		g.Why = "pgbench alone has become worse too: the machine has changed"
 	default:
-		g.Status = verdict.Violated
+		g.Status = result.Violated
 	}
 	return g
 }
 
 // GateStatus says whether any gate was judged, and the worst status. A violated gate counts even if others have too little data.
-func (c Comparison) GateStatus() (judged bool, worst verdict.Status) {
-	worst = verdict.Held
+func (c Comparison) GateStatus() (judged bool, worst result.Status) {
+	worst = result.Held
 	for _, x := range c.Changes {
 		switch x.Gate.Status {
-		case verdict.NotJudged:
+		case result.NotJudged:
 			continue
-		case verdict.Violated:
-			return true, verdict.Violated
-		case verdict.Inconclusive:
-			worst = verdict.Inconclusive
+		case result.Violated:
+			return true, result.Violated
+		case result.Inconclusive:
+			worst = result.Inconclusive
 		}
 		judged = true
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // made is a result of ten runs; rate and p99 of a series are multiplied by what factors says, and jitter is each run's own share.
@@ -106,21 +106,21 @@ func TestAGateFailsOnlyBeyondDoubt(t *testing.T) {
 	for name, x := range map[string]struct {
 		jitter  float64
 		factors map[string]float64
-		want    verdict.Status
+		want    result.Status
 	}{
-		"nothing changed":           {0.02, nil, verdict.Held},
-		"much slower":               {0.02, map[string]float64{"redis": 1.5}, verdict.Violated},
-		"faster":                    {0.02, map[string]float64{"redis": 0.5}, verdict.Held},
-		"about the limit":           {0.1, map[string]float64{"redis": 1.1}, verdict.Inconclusive},
-		"slower inside the noise":   {0.02, map[string]float64{"redis": 1.5, "insert-first-again": 2}, verdict.Inconclusive},
-		"the machine became slower": {0.02, map[string]float64{"redis": 1.5, Floor: 1.5}, verdict.Inconclusive},
+		"nothing changed":           {0.02, nil, result.Held},
+		"much slower":               {0.02, map[string]float64{"redis": 1.5}, result.Violated},
+		"faster":                    {0.02, map[string]float64{"redis": 0.5}, result.Held},
+		"about the limit":           {0.1, map[string]float64{"redis": 1.1}, result.Inconclusive},
+		"slower inside the noise":   {0.02, map[string]float64{"redis": 1.5, "insert-first-again": 2}, result.Inconclusive},
+		"the machine became slower": {0.02, map[string]float64{"redis": 1.5, Floor: 1.5}, result.Inconclusive},
 	} {
 		c := Compare(made(0.02, nil), made(x.jitter, x.factors), limits)
 		for _, change := range c.Changes {
 			if change.Series == "redis" && change.Gate.Status != x.want {
 				t.Errorf("%s: %s is %v, want %v (%+v)", name, change.Metric, change.Gate.Status, x.want, change)
 			}
-			if change.Series == Unprotected && change.Gate.Status != verdict.NotJudged {
+			if change.Series == Unprotected && change.Gate.Status != result.NotJudged {
 				t.Errorf("%s: what is unprotected is judged", name)
 			}
 		}
@@ -134,7 +134,7 @@ func TestAGateWithoutDataIsInconclusive(t *testing.T) {
 	}
 	tenth := 0.1
 	judged, worst := Compare(a, b, Limits{P99: &tenth}).GateStatus()
-	if !judged || worst != verdict.Inconclusive {
+	if !judged || worst != result.Inconclusive {
 		t.Errorf("judged %v, %v", judged, worst)
 	}
 	if judged, _ := Compare(a, b, Limits{}).GateStatus(); judged {

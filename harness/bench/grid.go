@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
 )
 
 // The series that are no strategies. They send one request a key, so each is measured once for all numbers of duplicates.

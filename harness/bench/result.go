@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // Schema is the version of bench.json.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // KindService is the Kind of a result that holds a Service and no grid.
@@ -153,9 +153,9 @@ type Storm struct {
 
 // Once is the result of the check for second executions.
 type Once struct {
-	Status     verdict.Status `json:"status"`
-	Keys       int            `json:"keys"`          // that were answered with success
-	By         []string       `json:"by,omitempty"`  // what was counted
-	Why        string         `json:"why,omitempty"` // unless it held
-	NotChecked []string       `json:"not_checked,omitempty"`
+	Status     result.Status `json:"status"`
+	Keys       int           `json:"keys"`          // that were answered with success
+	By         []string      `json:"by,omitempty"`  // what was counted
+	Why        string        `json:"why,omitempty"` // unless it held
+	NotChecked []string      `json:"not_checked,omitempty"`
 }

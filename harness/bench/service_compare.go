@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // StatementChange is the time that one first request spends in a statement, before and after: the sum of the medians of its executions.
@@ -71,14 +71,14 @@ func p99Gate(before, after Latency, limit float64) Gate {
 	}
 	lowA, highA := bounds(before)
 	lowB, highB := bounds(after)
-	g := Gate{Status: verdict.Inconclusive, Limit: limit}
+	g := Gate{Status: result.Inconclusive, Limit: limit}
 	switch {
 	case lowA == 0 || lowB == 0:
 		g.Why = "too few samples for a p99"
 	case highB/lowA <= 1+limit:
-		g.Status = verdict.Held
+		g.Status = result.Held
 	case lowB/highA > 1+limit:
-		g.Status = verdict.Violated
+		g.Status = result.Violated
 	default:
 		g.Why = "the interval of the p99 reaches over the limit"
 	}

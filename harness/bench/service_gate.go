@@ -5,8 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // pairRounds is the ratio of two lists of latencies over the rounds that have both.
@@ -58,7 +57,7 @@ type RequestChange struct {
 // InDoubt reports whether more rounds may change the result of the gate: it has none, or its limit lies within the interval.
 func (c RequestChange) InDoubt() bool {
 	most := 1 + c.Gate.Limit
-	return c.Gate.Status == verdict.Inconclusive || c.Gate.Status != verdict.NotJudged && c.Effect.Ratio.Low <= most && most < c.Effect.Ratio.High
+	return c.Gate.Status == result.Inconclusive || c.Gate.Status != result.NotJudged && c.Effect.Ratio.Low <= most && most < c.Effect.Ratio.High
 }
 
 // Changes compares the target with its baseline; nil without one. First requests and replays have a gate.
@@ -76,7 +75,7 @@ func (s Service) Changes() (out []RequestChange) {
 		if kind == FirstRequest || kind == ReplayRequest {
 			c.Gate = changeGate(c.Effect, s.MaxRegression)
 			if before.Unreliable() || after.Unreliable() {
-				c.Gate.Status, c.Gate.Why = verdict.Inconclusive, "too many requests failed"
+				c.Gate.Status, c.Gate.Why = result.Inconclusive, "too many requests failed"
 			}
 		}
 		out = append(out, c)
@@ -87,18 +86,18 @@ func (s Service) Changes() (out []RequestChange) {
 // changeGate fails a change that is proven and above the limit. It passes one within the limit if the interval also excludes twice the limit, so
 // that a measurement passes only if it could have found a regression.
 func changeGate(e Effect, limit float64) Gate {
-	g := Gate{Status: verdict.Inconclusive, Limit: limit}
+	g := Gate{Status: result.Inconclusive, Limit: limit}
 	switch above := e.Ratio.Value > 1+limit; {
 	case e.Verdict == NoVerdict:
 		g.Why = "too few rounds for an interval"
 	case above && e.Verdict == Worse:
-		g.Status = verdict.Violated
+		g.Status = result.Violated
 	case above:
 		g.Why = "the change is above the limit, but within the noise"
 	case e.Ratio.High > 1+2*limit:
 		g.Why = "the interval reaches beyond twice the limit"
 	default:
-		g.Status = verdict.Held
+		g.Status = result.Held
 	}
 	return g
 }
@@ -111,7 +110,7 @@ func (s Service) Exit() int {
 	changes := s.Changes()
 	o := result.Outcome{Coverage: result.Coverage{Tested: true, Partial: len(s.Targets) > 1 && len(changes) == 0}}
 	for _, m := range s.Targets {
-		o.Count("at-most-once", cmp.Or(m.Once.Status, verdict.Inconclusive))
+		o.Count("at-most-once", cmp.Or(m.Once.Status, result.Inconclusive))
 		for _, l := range m.Latency {
 			o.Coverage.Partial = o.Coverage.Partial || l.Unreliable() && (l.Kind == FirstRequest || l.Kind == ReplayRequest)
 		}

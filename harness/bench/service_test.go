@@ -6,8 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // inTurns makes a target that is slower than its baseline by a factor. The machine changes its speed from round to round by far more than that.
@@ -23,7 +24,7 @@ func inTurns(random *rand.Rand, factor, spread float64, rounds int) Service {
 		}
 	}
 	for i := range s.Targets {
-		s.Targets[i] = Measured{Once: Once{Status: verdict.Held}, Latency: []Latency{{Kind: FirstRequest, Rounds: lists[i]}}}
+		s.Targets[i] = Measured{Once: Once{Status: result.Held}, Latency: []Latency{{Kind: FirstRequest, Rounds: lists[i]}}}
 	}
 	return s
 }
@@ -61,10 +62,10 @@ func TestFiguresPassOnlyWithACheckAndWithoutFailures(t *testing.T) {
 		m    Measured
 		exit int
 	}{
-		"held":        {Measured{Once: Once{Status: verdict.Held}}, verdict.ExitHeld},
+		"held":        {Measured{Once: Once{Status: result.Held}}, verdict.ExitHeld},
 		"not checked": {Measured{}, verdict.ExitInconclusive},
-		"violated":    {Measured{Once: Once{Status: verdict.Violated}}, verdict.ExitViolated},
-		"failures":    {Measured{Once: Once{Status: verdict.Held}, Latency: failing}, verdict.ExitInconclusive},
+		"violated":    {Measured{Once: Once{Status: result.Violated}}, verdict.ExitViolated},
+		"failures":    {Measured{Once: Once{Status: result.Held}, Latency: failing}, verdict.ExitInconclusive},
 	} {
 		if got := (Service{Targets: []Measured{c.m}}).Exit(); got != c.exit {
 			t.Errorf("%s: exit %d, want %d", name, got, c.exit)
@@ -99,8 +100,8 @@ func TestSavedP99sAreComparedByTheirIntervals(t *testing.T) {
 		summary := stats.Summary{Quantiles: []stats.Quantile{{Q: 0.99, Known: true, Low: low, High: high}}}
 		return Service{Targets: []Measured{{Latency: []Latency{{Kind: FirstRequest, Summary: summary}}}}}
 	}
-	for want, after := range map[verdict.Status]Service{
-		verdict.Held: with(100, 109), verdict.Inconclusive: with(110, 130), verdict.Violated: with(120, 130),
+	for want, after := range map[result.Status]Service{
+		result.Held: with(100, 109), result.Inconclusive: with(110, 130), result.Violated: with(120, 130),
 	} {
 		if got := CompareServices(with(100, 105), after, new(0.1))[0].Gate.Status; got != want {
 			t.Errorf("%v, want %v", got, want)

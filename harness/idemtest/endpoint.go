@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -44,7 +44,7 @@ type Endpoint struct {
 //
 // For all fields, see
 //
-//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Key
+//	go doc github.com/idemstorm/idemstorm/harness/target.Key
 type Key = target.Key
 
 // Formats of keys, for Key.Format. The default is the contract's, or else UUID4.
@@ -60,7 +60,7 @@ const (
 //
 // For all fields, see
 //
-//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Contract
+//	go doc github.com/idemstorm/idemstorm/harness/target.Contract
 type Contract = target.Contract
 
 // Row says how the service handles one situation. Does is executes, replays, refuses, waits, or anything, which is not judged. Status lists the
@@ -68,14 +68,14 @@ type Contract = target.Contract
 //
 // For all fields, see
 //
-//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Row
+//	go doc github.com/idemstorm/idemstorm/harness/target.Row
 type Row = target.Row
 
 // Replay is the row of replays. Marker is the header that marks them, such as "Idempotency-Replayed: true", or none.
 //
 // For all fields, see
 //
-//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Replay
+//	go doc github.com/idemstorm/idemstorm/harness/target.Replay
 type Replay = target.Replay
 
 // Scenarios are the scenarios of Run: answers tests each situation of the contract by itself, race sends duplicates at one instant, mismatch sends
@@ -86,7 +86,7 @@ var Scenarios = []string{"answers", "race", "mismatch", storm}
 const storm = "storm"
 
 // describe converts the endpoint to a target file's description, without the URL of the service.
-func (e Endpoint) describe(test string, counters []harness.Counter) target.Target {
+func (e Endpoint) describe(test string, counters []service.Counter) target.Target {
 	t := target.Target{
 		Name: cmp.Or(e.Name, test), Request: target.Request{Method: e.Method, Path: e.Path, Headers: e.Headers, Body: target.Body{Text: e.Body}},
 		OtherBody: target.Body{Text: e.OtherBody}, RefusedBody: target.Body{Text: e.RefusedBody}, FailingBody: target.Body{Text: e.FailingBody},

@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 type execution = evidence.Execution
@@ -22,12 +22,12 @@ type execution = evidence.Execution
 // that the query needs no condition.
 type Evidence struct {
 	name string
-	read func(context.Context, harness.Names) ([]execution, error)
+	read func(context.Context, service.Names) ([]execution, error)
 }
 
 // SQL reads executions by a query through db, with any driver.
 func SQL(db *sql.DB, query string) Evidence {
-	return Evidence{name: "SQL", read: func(ctx context.Context, a harness.Names) ([]execution, error) {
+	return Evidence{name: "SQL", read: func(ctx context.Context, a service.Names) ([]execution, error) {
 		rows, err := db.QueryContext(ctx, query)
 		if err != nil {
 			return nil, refused(query, err)
@@ -62,7 +62,7 @@ type PgxQuerier interface {
 
 // Pgx reads executions by a query through a pool or connection of pgx.
 func Pgx(db PgxQuerier, query string) Evidence {
-	return Evidence{name: "Pgx", read: func(ctx context.Context, a harness.Names) ([]execution, error) {
+	return Evidence{name: "Pgx", read: func(ctx context.Context, a service.Names) ([]execution, error) {
 		rows, err := db.Query(ctx, query)
 		if err != nil {
 			return nil, refused(query, err)
@@ -90,7 +90,7 @@ func Pgx(db PgxQuerier, query string) Evidence {
 
 // Database reads executions by a query in the PostgreSQL database at dsn, on a connection of its own.
 func Database(dsn, query string) Evidence {
-	return Evidence{name: "Database", read: func(ctx context.Context, a harness.Names) ([]execution, error) {
+	return Evidence{name: "Database", read: func(ctx context.Context, a service.Names) ([]execution, error) {
 		conn, err := pgx.Connect(ctx, dsn)
 		if err != nil {
 			return nil, err
@@ -103,7 +103,7 @@ func Database(dsn, query string) Evidence {
 // Count asks a function how often a key was executed. The function may count the calls of a fake payment provider, for example. It is called for each
 // key of a run, while no request is being handled.
 func Count(count func(ctx context.Context, key string) (int, error)) Evidence {
-	return Evidence{name: "Count", read: func(ctx context.Context, a harness.Names) (found []execution, err error) {
+	return Evidence{name: "Count", read: func(ctx context.Context, a service.Names) (found []execution, err error) {
 		for _, key := range a.Keys {
 			n, err := count(ctx, key)
 			if err != nil {

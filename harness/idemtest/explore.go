@@ -11,12 +11,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Explore plays every order of the SQL statements of two identical requests under one key. It fails the test with the shortest order that breaks an
@@ -42,15 +45,15 @@ func Explore(t testing.TB, start func(dsn string) (http.Handler, error), e Endpo
 	}
 	dir := filepath.Join(t.ArtifactDir(), "idemtest-explore")
 	var b strings.Builder
-	err = reports.WriteExploration(&b, result)
+	err = terminal.WriteExploration(&b, result)
 	if err == nil && result.Schedule != nil {
 		b.WriteString("\n")
-		err = reports.WriteSchedule(&b, result.Schedule)
+		err = terminal.WriteSchedule(&b, result.Schedule)
 	}
 	if err = errors.Join(err, os.MkdirAll(dir, 0o755), reports.SaveExplorationHTML(dir, result)); err != nil {
 		t.Fatalf("idemtest: write the report: %v", err)
 	}
-	t.Errorf("idemtest: %s\nThe whole report: %s", strings.TrimSpace(b.String()), reportNote(filepath.Join(dir, reports.HTMLFile)))
+	t.Errorf("idemtest: %s\nThe whole report: %s", strings.TrimSpace(b.String()), reportNote(filepath.Join(dir, model.HTMLFile)))
 }
 
 // exploreWithin bounds a search: two requests of a dozen statements each are explored in seconds.
@@ -76,7 +79,7 @@ func (e Endpoint) explore(ctx context.Context, t testing.TB, start func(string) 
 			s.close()
 		}
 	}()
-	x, err := harness.OpenExploration(ctx, harness.ExploreOptions{Target: complete, Dir: t.ArtifactDir(), Serve: func(_ int, dsn string) (string, error) {
+	x, err := exploration.OpenExploration(ctx, exploration.ExploreOptions{Target: complete, Dir: t.ArtifactDir(), Serve: func(_ int, dsn string) (string, error) {
 		h, err := start(dsn)
 		if err != nil {
 			return "", fmt.Errorf("start: %w", err)
@@ -92,5 +95,5 @@ func (e Endpoint) explore(ctx context.Context, t testing.TB, start func(string) 
 		return result, err
 	}
 	result, err = x.Explore(ctx, explore.Options{Preemptions: explore.Rising, Reduce: true, Symmetry: true, Time: exploreWithin})
-	return harness.Redact(complete, result), complete.Redactor().Error(errors.Join(err, x.Close(ctx)))
+	return service.Redact(complete, result), complete.Redactor().Error(errors.Join(err, x.Close(ctx)))
 }

@@ -9,8 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // report fails the test with the counterexamples of a run, or logs that the run has held.
@@ -21,10 +23,10 @@ func report(t testing.TB, dir string, run verdict.Run) {
 		return
 	}
 	var b strings.Builder
-	if err := reports.WriteTestFailure(&b, reports.Terminal{}, run); err != nil {
+	if err := terminal.WriteTestFailure(&b, terminal.Terminal{}, run); err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
-	t.Errorf("idemtest: %s\nThe whole report: %s", b.String(), reportNote(filepath.Join(dir, run.Scenario, reports.HTMLFile)))
+	t.Errorf("idemtest: %s\nThe whole report: %s", b.String(), reportNote(filepath.Join(dir, run.Scenario, model.HTMLFile)))
 }
 
 // reportNotJudged logs the invariants that no scenario has judged and that another field would let it judge, by reason.
@@ -34,7 +36,7 @@ func reportNotJudged(t testing.TB, runs []verdict.Run) {
 	var ids []string
 	for _, run := range runs {
 		for _, f := range run.Verdict.Findings {
-			judged[f.Invariant] = judged[f.Invariant] || f.Status != verdict.NotJudged
+			judged[f.Invariant] = judged[f.Invariant] || f.Status != result.NotJudged
 			addable[f.Invariant] = addable[f.Invariant] || f.Addable
 			if why[f.Invariant] == "" {
 				ids, why[f.Invariant] = append(ids, f.Invariant), f.Why

@@ -3,7 +3,7 @@ package idemtest
 import (
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
 )
 
 const (
@@ -37,6 +37,6 @@ var goFields = strings.NewReplacer(
 
 // inGo rewrites an error about a target file with the names of this package.
 func inGo(err error) string {
-	text := strings.TrimPrefix(err.Error(), harness.ErrTargetFile.Error()+": ")
+	text := strings.TrimPrefix(err.Error(), service.ErrTargetFile.Error()+": ")
 	return goFields.Replace(strings.Join(strings.Fields(text), " "))
 }

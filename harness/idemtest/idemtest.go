@@ -22,9 +22,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -52,7 +53,7 @@ func Run(t testing.TB, s Server, e Endpoint, evidence ...Evidence) {
 		dir := filepath.Join(r.dir, scenario.Name)
 		server.delayed.Store(scenario.Name == storm)
 		salt := sha256.Sum256(fmt.Appendf(nil, "%d %d %q %q", r.seed, r.call, t.Name(), scenario.Name)) // no other run with this seed has the same keys
-		run, err := harness.Run(ctx, nil, harness.Options{
+		run, err := run.Run(ctx, nil, run.Options{
 			Scenario: scenario, Target: r.target, Counters: r.counters, Seed: r.seed, Salt: target.KeyBytes(salt[:]), Again: again(t.Name(), r.seed), Dir: dir,
 		})
 		if err == nil {
@@ -74,7 +75,7 @@ func Run(t testing.TB, s Server, e Endpoint, evidence ...Evidence) {
 type testRun struct {
 	target    target.Target
 	scenarios []scenarios.Scenario
-	counters  []harness.Counter
+	counters  []service.Counter
 	seed      uint64
 	call      int    // number of this call of Run in the test, from 1
 	dir       string // for the runs' files
@@ -97,7 +98,7 @@ func (e Endpoint) prepare(t testing.TB, server *testServer, evidence []Evidence)
 		if names[name]++; names[name] > 1 {
 			name = fmt.Sprintf("%s-%d", name, names[name])
 		}
-		r.counters = append(r.counters, harness.Counter{Name: name, Read: func(ctx context.Context, a harness.Names) ([]execution, error) {
+		r.counters = append(r.counters, service.Counter{Name: name, Read: func(ctx context.Context, a service.Names) ([]execution, error) {
 			if err := server.awaitIdle(ctx); err != nil {
 				return nil, err
 			}

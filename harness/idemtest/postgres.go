@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 )
 
 // PostgresVariable is an environment variable with the connection string of a PostgreSQL server. If it is set, Postgres creates its databases there,

@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // ReplaySchedule plays a schedule again that `idemstorm explore --export` has written. It starts the service of the schedule's target file, in any language, and
@@ -23,16 +25,16 @@ func ReplaySchedule(t testing.TB, file string) {
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
-	described, err := target.Load(harness.TargetOf(saved, file))
+	described, err := target.Load(search.TargetOf(saved, file))
 	if err != nil {
 		t.Fatalf("idemtest: %s: %v", file, err)
 	}
-	x, clean, err := harness.OpenTemporaryExploration(ctx, harness.ExploreOptions{Target: described}.FromSetup(saved.Setup))
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, exploration.ExploreOptions{Target: described}.FromSetup(saved.Setup))
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
 	replayed, err := x.Replay(ctx, saved)
-	replayed = harness.Redact(described, replayed)
+	replayed = service.Redact(described, replayed)
 	if err = described.Redactor().Error(errors.Join(err, clean())); err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
@@ -40,7 +42,7 @@ func ReplaySchedule(t testing.TB, file string) {
 		return
 	}
 	var b strings.Builder
-	if err := reports.WriteReplay(&b, replayed.Schedule, replayed.Changed, replayed.Around); err != nil {
+	if err := terminal.WriteReplay(&b, replayed.Schedule, replayed.Changed, replayed.Around); err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
 	t.Errorf("idemtest: %s", strings.TrimSpace(b.String()))

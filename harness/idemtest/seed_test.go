@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/idemtest"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // artefacts is a test with a given name that writes its files to a given folder.

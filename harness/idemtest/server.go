@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/base/loopback"
 )
 
 // Server is the service under test: Handler or URL.

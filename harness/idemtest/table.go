@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 // table collects the rows of a query whose key or token belongs to the run.
@@ -26,7 +26,7 @@ type table struct {
 	found    []execution
 }
 
-func newTable(columns []string, a harness.Names) (*table, error) {
+func newTable(columns []string, a service.Names) (*table, error) {
 	t := &table{columns: columns, name: slices.Index(columns, "key"), id: slices.Index(columns, "id"), asked: map[string]bool{}}
 	names := a.Keys
 	if t.name < 0 {

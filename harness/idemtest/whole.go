@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/command/stages"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/stages"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Test does what `idemstorm test` does with a target file: it checks the file, explores, varies the request, tries the
@@ -36,7 +38,7 @@ func Test(t testing.TB, file string, only ...string) {
 	test, err := stages.New(stages.Options{
 		Target: described, File: file, Out: dir, Seed: seed, Only: only,
 		Tell:  func(line string) { t.Logf("idemtest: %s", line) },
-		Ended: func(sofar reports.Combined) error { return sofar.WriteLastStage(&shown, reports.Terminal{}) },
+		Ended: func(sofar reports.Combined) error { return sofar.WriteLastStage(&shown, terminal.Terminal{}) },
 	})
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
@@ -45,7 +47,7 @@ func Test(t testing.TB, file string, only ...string) {
 	defer cancel()
 	result, err := test.Run(ctx)
 	if err == nil {
-		err = result.WriteSummary(&shown, reports.Terminal{}, reportNote(filepath.Join(dir, reports.HTMLFile)))
+		err = result.WriteSummary(&shown, terminal.Terminal{}, reportNote(filepath.Join(dir, model.HTMLFile)))
 	}
 	switch {
 	case err != nil:

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
+	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 // Follow shows the answers a second, their p99 and the errors so far beside the phases that begin from now on. left is the

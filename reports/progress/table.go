@@ -9,7 +9,7 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
+	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 // table has the rows that a terminal redraws above its bar, such as one for each route. It is safe for concurrent use.

@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	"github.com/idemstorm/idemstorm/migrations"
 	"github.com/idemstorm/idemstorm/target/idempotency"
 )

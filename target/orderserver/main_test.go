@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	"github.com/idemstorm/idemstorm/migrations"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	"github.com/idemstorm/idemstorm/migrations"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 )
 
 // Times are nanoseconds since the run's zero.

@@ -16,13 +16,13 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
+	if err := execute(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "checker:", err)
 		os.Exit(1)
 	}
 }
 
-func run(args []string) error {
+func execute(args []string) error {
 	if len(args) == 3 && args[0] == "write" {
 		n, err := strconv.Atoi(args[2])
 		if err != nil || n < duplicates {

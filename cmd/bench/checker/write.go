@@ -7,14 +7,14 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/stats"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/target/orderserver"
 )
@@ -46,10 +46,10 @@ func write(dir string, operations int) error {
 		return err
 	}
 	text := fmt.Sprintf(scenarioText, operations/duplicates)
-	if err := os.WriteFile(filepath.Join(dir, harness.FileScenario), []byte(text), 0o666); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, run.FileScenario), []byte(text), 0o666); err != nil {
 		return err
 	}
-	scenario, err := scenarios.Load(filepath.Join(dir, harness.FileScenario))
+	scenario, err := scenarios.Load(filepath.Join(dir, run.FileScenario))
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func write(dir string, operations int) error {
 	if orders, err = orders.With(scenario.Subject, ""); err != nil {
 		return err
 	}
-	if err := atomicfile.WriteJSON(filepath.Join(dir, harness.FileContract), orders.StatedContract(), "  "); err != nil {
+	if err := atomicfile.WriteJSON(filepath.Join(dir, run.FileContract), orders.StatedContract(), "  "); err != nil {
 		return err
 	}
 	set := evidence.Set{Charges: []evidence.Charge{}, Secrets: []history.Row{}, Scanned: 1}
@@ -74,7 +74,7 @@ func write(dir string, operations int) error {
 	if err != nil {
 		return err
 	}
-	if err := history.WriteOperations(filepath.Join(dir, harness.FilePlan), p.Operations()); err != nil {
+	if err := history.WriteOperations(filepath.Join(dir, run.FilePlan), p.Operations()); err != nil {
 		return err
 	}
 	var times stats.Set
@@ -83,21 +83,21 @@ func write(dir string, operations int) error {
 		return err
 	}
 	set.Counters = counters
-	if err := evidence.Save(filepath.Join(dir, harness.FileEvidence), set); err != nil {
+	if err := evidence.Save(filepath.Join(dir, run.FileEvidence), set); err != nil {
 		return err
 	}
-	if err := stats.WriteLog(filepath.Join(dir, harness.FileLatency), &times); err != nil {
+	if err := stats.WriteLog(filepath.Join(dir, run.FileLatency), &times); err != nil {
 		return err
 	}
 	return verdict.Save(dir, verdict.Run{
-		Tool: harness.Version(), Scenario: scenario.Name, Summary: scenario.Summary, Seed: seed, PlanDigest: p.Digest(),
+		Tool: run.Version(), Scenario: scenario.Name, Summary: scenario.Summary, Seed: seed, PlanDigest: p.Digest(),
 		Reproduce: "cmd/bench/checker.sh", Started: base, Took: took, Subject: "none: the history is made up", Latency: times.Summaries(),
 	})
 }
 
 // writeHistory writes the history, key by key. It returns the length of the run and the values of the server's counters.
 func writeHistory(dir string, p *workload.Plan, set *evidence.Set, times *stats.Set) (time.Duration, map[string]float64, error) {
-	writer, err := history.Create(filepath.Join(dir, harness.FileHistory))
+	writer, err := history.Create(filepath.Join(dir, run.FileHistory))
 	if err != nil {
 		return 0, nil, err
 	}

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 )
 
 // load describes the requests of a run. Every generator sends the same body and the same kind of header lines to the same handler.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 )
 
 // flatBar bounds the growth of the driver's resident memory between its first minutes and its last ones, as a share.

@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/target/orderserver"
 )
 
@@ -42,7 +42,7 @@ func main() {
 		kinds = []string{"path-refuse", "path-hang"}
 	}
 	met := true
-	err := o.run(context.Background(), func(f result) {
+	err := o.run(context.Background(), func(f outcome) {
 		fmt.Print(f)
 		met = met && len(f.missing()) == 0
 	}, kinds...)
@@ -56,7 +56,7 @@ func main() {
 }
 
 // run starts the server, and measures one outage of each kind.
-func (o *outage) run(ctx context.Context, report func(result), kinds ...string) (err error) {
+func (o *outage) run(ctx context.Context, report func(outcome), kinds ...string) (err error) {
 	if o.dir, err = os.MkdirTemp("", "idemstorm-outage-"); err != nil {
 		return err
 	}

@@ -6,16 +6,16 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // measure sends fresh orders before, during and after one outage, and samples the server's memory and goroutines meanwhile.
-func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (result, error) {
+func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (outcome, error) {
 	terms := o.server.Target.StatedContract()
 	length := before + o.length + after
 	p, err := workload.Build(workload.Input{
@@ -27,17 +27,17 @@ func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (res
 		Seed: seed, Contract: terms, Accounts: o.server.Accounts.Users, Target: o.server.Target,
 	})
 	if err != nil {
-		return result{}, err
+		return outcome{}, err
 	}
 	timeline, err := fault.NewTimeline([]fault.Spec{spec}, o.server.FaultSystem())
 	if err != nil {
-		return result{}, err
+		return outcome{}, err
 	}
 	headers := o.server.Target.HeaderLines(o.server.Accounts)
 	file := filepath.Join(o.dir, spec.Kind+".jsonl.gz")
 	writer, err := history.Create(file)
 	if err != nil {
-		return result{}, err
+		return outcome{}, err
 	}
 	zero, stop, sampled := time.Now(), make(chan struct{}), make(chan []sample, 1)
 	healed := make(chan error, 1)
@@ -48,7 +48,7 @@ func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (res
 	})
 	err = errors.Join(err, <-healed, writer.Close())
 	close(stop)
-	f := result{kind: spec.Kind, samples: <-sampled, doubts: append(driven.Doubts, driven.Late...)}
+	f := outcome{kind: spec.Kind, samples: <-sampled, doubts: append(driven.Doubts, driven.Late...)}
 	if err != nil {
 		return f, err
 	}

@@ -6,10 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 )
 
 // The bounds of a total outage.
@@ -22,8 +23,8 @@ const (
 	spareGoroutines = 50 // noise of one sample a quarter of a second; one in a hundred requests that leaks is 300 in a minute
 )
 
-// result is the result of one outage.
-type result struct {
+// outcome is the result of one outage.
+type outcome struct {
 	kind    string
 	samples []sample
 	doubts  []string
@@ -42,7 +43,7 @@ type requestCounts struct{ ok, refused, other int }
 const stretch = 500 * time.Millisecond
 
 // read judges the run and counts its answers.
-func (f *result) read(in invariant.Input) error {
+func (f *outcome) read(in invariant.Input) error {
 	run := verdict.Run{Verdict: invariant.Judge(in)}
 	invariant.Summarize(in, &run)
 	if len(run.Windows) != 1 {
@@ -95,7 +96,7 @@ func (f *result) read(in invariant.Input) error {
 }
 
 // missing are the bounds that were not met.
-func (f result) missing() (list []string) {
+func (f outcome) missing() (list []string) {
 	miss := func(missed bool, what string) {
 		if missed {
 			list = append(list, what)
@@ -107,13 +108,13 @@ func (f result) missing() (list []string) {
 	miss(!f.fitLevelPart(extraGoroutines).isLevel(spareGoroutines), "goroutines are not flat")
 	miss(f.window.BackWhy != "" || f.window.Back > recovery, "recovery")
 	for _, finding := range f.verdict.Findings {
-		miss(finding.Status == verdict.Violated && finding.Claimed, finding.Invariant)
+		miss(finding.Status == result.Violated && finding.Claimed, finding.Invariant)
 	}
 	return list
 }
 
 // String is the report of one outage.
-func (f result) String() string {
+func (f outcome) String() string {
 	var b strings.Builder
 	length := time.Duration(f.window.UntilNS - f.window.FromNS).Round(10 * time.Millisecond)
 	load := "unknown" // a busy machine is late by itself

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 // slot is the length of one step of the series that is printed.
@@ -22,12 +22,12 @@ func (l line) isLevel(spare float64) bool { return l.minute <= growth*l.level+sp
 
 // fitLevelPart fits a line to the time in which a server without leaks is level: requests come at one rate, and the deadline of the first requests of the
 // outage has passed.
-func (f result) fitLevelPart(of func(evidence.Held) int64) line {
+func (f outcome) fitLevelPart(of func(evidence.Held) int64) line {
 	return fitLine(f.between(time.Duration(f.window.FromNS)+deadline+slack, time.Duration(f.window.UntilNS)), of)
 }
 
 // between are the samples of [from, until).
-func (f result) between(from, until time.Duration) (list []sample) {
+func (f outcome) between(from, until time.Duration) (list []sample) {
 	for _, s := range f.samples {
 		if s.at >= from && s.at < until {
 			list = append(list, s)
@@ -68,7 +68,7 @@ const perConnection = 32 << 10
 func extraMemory(h evidence.Held) int64 { return h.Memory - perConnection*h.Descriptors }
 
 // writeSeries prints the means of each step of the outage, and the lines through the plateau.
-func (f result) writeSeries(w io.Writer) {
+func (f outcome) writeSeries(w io.Writer) {
 	fmt.Fprintf(w, "  seconds   goroutines  open files, sockets  goroutines beyond  resident MB\n")
 	from, until := time.Duration(f.window.FromNS), time.Duration(f.window.UntilNS)
 	for at := from; at < until; at += slot {

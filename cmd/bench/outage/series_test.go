@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 // A minute of samples, four a second, of a server with the given goroutines and a growing number of connections.
-func minuteOf(goroutines func(second float64) float64) (f result) {
+func minuteOf(goroutines func(second float64) float64) (f outcome) {
 	f.window.FromNS, f.window.UntilNS = 0, int64(time.Minute)
 	for i := range 240 {
 		at := time.Duration(i) * sampleEvery
@@ -35,7 +35,7 @@ func TestAPlateauIsFlatAndALeakIsNot(t *testing.T) {
 			t.Errorf("%s: %.0f, %+.1f a minute, flat %v", name, got.level, got.minute, got.isLevel(spareGoroutines))
 		}
 	}
-	if got := (result{}).fitLevelPart(extraGoroutines); got.minute != 0 || math.IsNaN(got.level) {
+	if got := (outcome{}).fitLevelPart(extraGoroutines); got.minute != 0 || math.IsNaN(got.level) {
 		t.Errorf("of no samples: %+v", got)
 	}
 }

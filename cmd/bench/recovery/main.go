@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // recovery is the recovery from all faults of one kind.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/process"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/process"
 )
 
 // endWithin bounds the rest of a cleanup, after the last measurement.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
 )
 
 // answer is one request that has ended, or one transaction of pgbench. Nanoseconds; ended is since any zero.

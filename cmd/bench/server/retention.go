@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
 )
 
 // retentionSettings are those of a server that is meant for a table of gigabytes. Checkpoints come between the measurements, so that each pays for

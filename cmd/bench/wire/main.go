@@ -16,7 +16,7 @@ import (
 	"os/signal"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/redis"
+	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/wire"

@@ -14,12 +14,13 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // Options are the flags of `accept`.
@@ -68,7 +69,7 @@ func (f Options) acceptToEnd(ctx context.Context, stdout io.Writer, dir string) 
 		routes, stopped := stoppedRoutes(test.Result)
 		goesOn := stopped && len(judged.Findings) > 0 && !f.SavedOnly && further < mostFurtherTests && ctx.Err() == nil
 		staysOpen := func(r combined.RouteVerdict) bool {
-			return r.Status == verdict.Inconclusive && !slices.Contains(routes, r.Name)
+			return r.Status == result.Inconclusive && !slices.Contains(routes, r.Name)
 		}
 		if !goesOn && judged.Exit != verdict.ExitHeld || slices.ContainsFunc(judged.Routes, staysOpen) {
 			open = append(open, dir)
@@ -96,7 +97,7 @@ func (f Options) write(out io.Writer, dir string) (stages.Rejudged, error) {
 	}
 	for _, a := range test.Judge().New {
 		a.Reason = f.Reason
-		if err := harness.Answer(test.Target, verdict.Fix{Field: "accept", Value: acceptedEntry(a), List: true}); err != nil {
+		if err := preflight.Declare(test.Target, result.Fix{Field: "accept", Value: acceptedEntry(a), List: true}); err != nil {
 			return test, err
 		}
 		at := strings.Join(slices.Concat(a.Routes, a.Pair), " with ")
@@ -133,7 +134,7 @@ func quotedForYAML(values ...string) string {
 
 // stoppedRoutes lists the routes with a stage that has not begun, or has ended at a finding. A single route has no name.
 func stoppedRoutes(r combined.Result) (routes []string, stopped bool) {
-	needsRun := func(q verdict.Question) bool { return q.Kind == verdict.NeedsRun || q.Kind == verdict.Interrupted }
+	needsRun := func(q result.Question) bool { return q.Kind == result.NeedsRun || q.Kind == result.Interrupted }
 	works := map[string]bool{}
 	for _, s := range r.Stages {
 		works[s.Route] = works[s.Route] || s.Fits

@@ -13,22 +13,19 @@ import (
 
 const module = "github.com/idemstorm/idemstorm/"
 
-const internalFolder = "harness/internal/"
+const harnessFolder = "harness/"
 
-// layers are the folders of harness/internal, from the bottom to the top. A package imports from its own layer and from
+// layers are the folders of harness, from the bottom to the top. A package imports from its own layer and from
 // lower ones.
 var layers = []string{
-	"base", "facts", "sandbox", "provider", "wire", "target", "judge", "store", "testbed", "engine", "probe", "command",
+	"base", "facts", "sandbox", "provider", "wire", "target", "judge", "store", "testbed", "engine", "probe", "stages",
 }
 
-// suites are the other folders of harness/internal. They hold only tests.
-var suites = []string{"endtoend", "growth", "live", "quick"}
+// aboveLayers are the other folders of harness. No layer imports them.
+var aboveLayers = []string{"bench", "idemtest", "tests", "trials", "workers"}
 
 // layersOutside gives a layer to the packages that the layers depend on, and whose folders are fixed.
 var layersOutside = map[string]string{"harness/bench": "facts", "reports": "judge", "scenarios": "engine"}
-
-// withOwnCode are the released packages that do more than forward. Tests may import them.
-var withOwnCode = []string{"harness", "harness/bench", "harness/bench/claim", "harness/idemtest", "harness/snapshot"}
 
 // firstBelow returns the name that follows parent in a folder's path, or "".
 func firstBelow(parent, folder string) string {
@@ -48,11 +45,7 @@ func layerOf(folder string) int {
 	if layer, ok := layersOutside[folder]; ok {
 		return slices.Index(layers, layer)
 	}
-	return slices.Index(layers, firstBelow(internalFolder, folder))
-}
-
-func onlyForwards(folder string) bool {
-	return strings.HasPrefix(folder, "harness/") && !strings.Contains(folder, "/internal/") && !slices.Contains(withOwnCode, folder)
+	return slices.Index(layers, firstBelow(harnessFolder, folder))
 }
 
 // storeRank orders the folders of the layer store. A new folder counts as a driver.
@@ -70,11 +63,11 @@ func storeRank(name string) int {
 
 // importFault says why a package of a layer must not import another package of this module, or returns "".
 func importFault(from, to string) string {
-	const stores = internalFolder + "store/"
+	const stores = harnessFolder + "store/"
 	own, other := firstBelow(stores, from), firstBelow(stores, to)
 	switch {
 	case layerOf(to) < 0:
-		return "which is in no layer; import the package that has the code"
+		return "which is in no layer"
 	case layerOf(to) > layerOf(from):
 		return "which is in a higher layer"
 	case layerOf(to) == layerOf(from) && own != other && storeRank(other) > 0 && storeRank(other) >= storeRank(own):
@@ -85,31 +78,17 @@ func importFault(from, to string) string {
 
 // Imports point in one direction, so that each layer can be read without those above it.
 func TestImportsPointDown(t *testing.T) {
-	packages := listPackages(t)
-	forwardsTo := map[string][]string{}
-	for _, p := range packages {
-		if folder := strings.TrimPrefix(p.ImportPath, module); onlyForwards(folder) {
-			forwardsTo[folder] = ourFolders(p.Imports)
-		}
-	}
-	for _, p := range packages {
+	for _, p := range listPackages(t) {
 		from := strings.TrimPrefix(p.ImportPath, module)
 		if layerOf(from) < 0 {
-			isSuite := slices.Contains(suites, firstBelow(internalFolder, from))
-			if strings.HasPrefix(from, internalFolder) && !isSuite {
+			if strings.HasPrefix(from, "harness") && !slices.Contains(aboveLayers, firstBelow(harnessFolder, from)) {
 				t.Errorf("%s is in no layer; move it into one of %v", from, layers)
 			}
 			continue
 		}
-		for _, imported := range ourFolders(p.Imports) {
-			reached := []string{imported}
-			if onlyForwards(imported) && !strings.HasPrefix(from, "harness/") { // Go forbids it the direct import
-				reached = forwardsTo[imported]
-			}
-			for _, to := range reached {
-				if fault := importFault(from, to); fault != "" {
-					t.Errorf("%s imports %s, %s", from, to, fault)
-				}
+		for _, to := range ourFolders(p.Imports) {
+			if fault := importFault(from, to); fault != "" {
+				t.Errorf("%s imports %s, %s", from, to, fault)
 			}
 		}
 	}
@@ -117,35 +96,21 @@ func TestImportsPointDown(t *testing.T) {
 
 func TestWrongImportsAreFound(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
-		{"engine/explore", "internal/facts/history", ""},
-		{"engine/pool", "internal/engine/observe", ""},
-		{"store/mysql", "internal/store/mysql/binlog", ""},
-		{"store/drivers", "internal/store/mysql", ""},
-		{"facts/history", "internal/engine/explore", "higher layer"},
-		{"command/stages", "internal/thirteenth/x", "no layer"},
+		{"engine/explore", "facts/history", ""},
+		{"engine/pool", "engine/observe", ""},
+		{"store/mysql", "store/mysql/binlog", ""},
+		{"store/drivers", "store/mysql", ""},
+		{"facts/history", "engine/explore", "higher layer"},
+		{"stages", "thirteenth/x", "no layer"},
 		{"engine/explore", "history", "no layer"},
-		{"store/mysql", "internal/store/postgres", "driver"},
-		{"store/added", "internal/store/mysql/binlog", "driver"},
-		{"store/capture", "internal/store/added", "driver"},
-		{"store", "internal/store/calls", "driver"},
+		{"store/mysql", "store/postgres", "driver"},
+		{"store/added", "store/mysql/binlog", "driver"},
+		{"store/capture", "store/added", "driver"},
+		{"store", "store/calls", "driver"},
 	} {
-		got := importFault(internalFolder+c.from, "harness/"+c.to)
+		got := importFault(harnessFolder+c.from, "harness/"+c.to)
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s imports %s: got %q, want %q", c.from, c.to, got, c.want)
-		}
-	}
-}
-
-func TestForwardersStayOutsideTheLayers(t *testing.T) {
-	for _, p := range listPackages(t) {
-		from := strings.TrimPrefix(p.ImportPath, module)
-		if onlyForwards(from) && (len(p.GoFiles) != 1 || len(p.TestImports)+len(p.XTestImports) > 0) {
-			t.Errorf("%s must hold only its file of forwarders; move code and tests below %s", from, internalFolder)
-		}
-		for _, to := range ourFolders(slices.Concat(p.Imports, p.TestImports, p.XTestImports)) {
-			if strings.HasPrefix(from, internalFolder) && onlyForwards(to) {
-				t.Errorf("%s imports %s, which only forwards; import the package that has the code", from, to)
-			}
 		}
 	}
 }
@@ -169,7 +134,7 @@ func TestHarnessAndTargetShareNothing(t *testing.T) {
 			switch {
 			case !ours:
 			case strings.HasPrefix(from, "harness") && strings.HasPrefix(to, "target"),
-				strings.HasPrefix(from, "target") && strings.HasPrefix(to, "harness") && to != "harness/postgres":
+				strings.HasPrefix(from, "target") && strings.HasPrefix(to, "harness") && to != "harness/store/server/postgres":
 				t.Errorf("%s imports %s", from, to)
 			}
 		}

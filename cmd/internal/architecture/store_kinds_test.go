@@ -17,51 +17,51 @@ import (
 // "path:function". Take entries out; do not add any.
 var mayBranchOnKinds = map[string][]string{
 	"the drivers, and the packages of one server or protocol": {
-		"harness/internal/store/", "harness/internal/provider/aws/", "harness/internal/wire/",
-		"harness/internal/facts/evidence/",
+		"harness/store/", "harness/provider/aws/", "harness/wire/",
+		"harness/facts/evidence/",
 	},
 	"they read or write the fields that some stores have in target files, or the flags for these": {
-		"harness/internal/target/", "harness/internal/testbed/fields.go", "harness/internal/target/peer/words.go",
-		"harness/internal/store/dialled/survey.go:survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
+		"harness/target/", "harness/testbed/fields.go", "harness/target/peer/words.go",
+		"harness/store/dialled/survey.go:survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
 		"cmd/internal/draft/curl.go:SaveTarget",
-		"harness/internal/store/dialled/survey_promise.go:surveyUnknown",
-		"harness/internal/target/peer/rewrite.go:OwnValue",
+		"harness/store/dialled/survey_promise.go:surveyUnknown",
+		"harness/target/peer/rewrite.go:OwnValue",
 	},
 	"the PostgreSQL server that testbeds share, its roles, and who needs a server of their own": {
-		"harness/internal/testbed/database.go", "harness/internal/testbed/lazy.go", "harness/internal/testbed/postgres.go",
-		"harness/internal/testbed/service_role.go", "harness/internal/probe/exploration/crashes/options.go:NeedsOwnPostgres",
-		"harness/internal/probe/exploration/crashes/crashes.go:run",
-		"harness/internal/probe/exploration/rig/open.go:testbedOptions", "harness/internal/probe/run/lease.go:CanShare",
-		"harness/internal/command/trials/explore.go", "harness/internal/command/trials/search.go",
+		"harness/testbed/database.go", "harness/testbed/lazy.go", "harness/testbed/postgres.go",
+		"harness/testbed/service_role.go", "harness/probe/exploration/crashes/options.go:NeedsOwnPostgres",
+		"harness/probe/exploration/crashes/crashes.go:run",
+		"harness/probe/exploration/rig/open.go:testbedOptions", "harness/probe/run/lease.go:CanShare",
+		"harness/trials/explore.go", "cmd/internal/trials/search.go",
 	},
 	"the faults of one server, and the released words redis and postgres by which scenarios and runs name them": {
-		"harness/internal/testbed/fault/postgres", "harness/internal/testbed/fault/running_postgres.go",
-		"harness/internal/testbed/fault/failover.go", "harness/internal/testbed/fault/crash.go",
-		"harness/internal/testbed/fault/redis_", "harness/internal/testbed/fault/fault.go",
-		"harness/internal/testbed/fault/path.go", "harness/internal/testbed/fault/spec.go",
-		"harness/internal/probe/run/traffic.go:beginTraffic", "scenarios/durability.go",
+		"harness/testbed/fault/postgres", "harness/testbed/fault/running_postgres.go",
+		"harness/testbed/fault/failover.go", "harness/testbed/fault/crash.go",
+		"harness/testbed/fault/redis_", "harness/testbed/fault/fault.go",
+		"harness/testbed/fault/path.go", "harness/testbed/fault/spec.go",
+		"harness/probe/run/traffic.go:beginTraffic", "scenarios/durability.go",
 	},
 	"explore.Judge, explore.Observer and harness.Environment are released for PostgreSQL; other stores go the general way": {
-		"harness/internal/probe/exploration/rig/open_judge.go:openJudge",
-		"harness/internal/probe/preflight/predict.go:predictExploration",
-		"harness/internal/probe/run/evidence.go:readBefore",
+		"harness/probe/exploration/rig/open_judge.go:openJudge",
+		"harness/probe/preflight/predict.go:predictExploration",
+		"harness/probe/run/evidence.go:readBefore",
 	},
 	"released names, and the rules for saved files, which lie below the drivers": {
-		"harness/internal/engine/explore/released.go", "harness/internal/testbed/fault/released.go",
-		"harness/internal/testbed/released.go", "harness/internal/facts/history/event.go:fillMissingFields",
-		"harness/internal/judge/legacy/", "harness/internal/judge/effect/change.go:HoldsKeys",
-		"harness/internal/judge/effect/naming.go:pattern",
+		"harness/engine/explore/released.go", "harness/testbed/fault/released.go",
+		"harness/testbed/released.go", "harness/facts/history/event.go:fillMissingFields",
+		"harness/judge/legacy/", "harness/judge/effect/change.go:HoldsKeys",
+		"harness/judge/effect/naming.go:pattern",
 	},
 	"the bundled server and its benchmarks": {
 		"harness/bench/", "cmd/internal/benchmark/explorer.go", "cmd/internal/bundled/serve.go",
 	},
 	"a file header and a DNS record": {
-		"harness/internal/store/capture/files.go", "harness/internal/sandbox/seal/names.go",
+		"harness/store/capture/files.go", "harness/sandbox/seal/names.go",
 	},
 }
 
 // generalCode matches the packages that the entry of their whole layer does not cover.
-var generalCode = regexp.MustCompile(`^harness/internal/(store/(capture|dialled|notify|statement|step|server/redis)|target/peer)/`)
+var generalCode = regexp.MustCompile(`^harness/(store/(capture|dialled|notify|statement|step|server/redis)|target/peer)/`)
 
 // A new store gets from its one folder what general code does for the stores with the same abilities. A test of
 // package drivers checks who imports a driver.

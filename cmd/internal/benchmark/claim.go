@@ -15,12 +15,13 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/bench/claim"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // ClaimOptions are the flags of `bench claim`.
@@ -63,7 +64,7 @@ func (f *ClaimOptions) complete() (err error) {
 	if o.Target, err = targetfile.OrderServer(); err != nil {
 		return err
 	}
-	o.Tool, o.Environment = harness.Version(), harness.Environment
+	o.Tool, o.Environment = run.Version(), run.Environment
 	return o.Validate()
 }
 
@@ -82,7 +83,7 @@ func (f *ClaimOptions) report(stdout io.Writer, result bench.Result) error {
 	if f.Quiet {
 		return nil
 	}
-	if err := reports.WriteBench(stdout, console.Terminal(), result); err != nil {
+	if err := terminal.WriteBench(stdout, console.Terminal(), result); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(stdout, "\nReport: %s · raw data: %s · for benchstat: %s\n", filepath.Join(f.Out, reports.BenchHTMLFile),

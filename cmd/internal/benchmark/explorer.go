@@ -11,12 +11,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 )
 
 // ExplorerOptions are the flags of `bench explorer`.
@@ -32,7 +32,7 @@ func (f ExplorerOptions) explore(ctx context.Context, w io.Writer, strategy stri
 	if err != nil {
 		return 0, err
 	}
-	x, clean, err := harness.OpenTemporaryExploration(ctx, harness.ExploreOptions{Target: server, Strategy: strategy, BinDir: f.BinDir})
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, exploration.ExploreOptions{Target: server, Strategy: strategy, BinDir: f.BinDir})
 	if err != nil {
 		return 0, err
 	}

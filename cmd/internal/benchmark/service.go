@@ -12,13 +12,13 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/bench/claim"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // ServiceOptions are the flags of `bench claim` for a target file.
@@ -33,7 +33,7 @@ func (f *ClaimOptions) serviceOptions() (o claim.ServiceOptions, err error) {
 	s := &f.Service
 	o = s.Stages
 	o.Dir, o.Seed, o.Rounds, o.Duplicates = f.Out, f.Bundled.Seed, 20, 4
-	o.Tool, o.Environment, o.Limits = harness.Version(), harness.Environment, loadgen.Limits{Rate: s.Rate, Total: s.Total}
+	o.Tool, o.Environment, o.Limits = run.Version(), run.Environment, loadgen.Limits{Rate: s.Rate, Total: s.Total}
 	if f.Given("runs") {
 		o.Rounds = f.Bundled.Runs
 	}

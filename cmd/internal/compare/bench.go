@@ -11,8 +11,9 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // IsBench reports whether a directory holds a benchmark.
@@ -45,15 +46,15 @@ func Benchmarks(stdout io.Writer, f Options, before, after string) error {
 		e.SetIndent("", "  ")
 		err = e.Encode(c)
 	} else {
-		err = reports.WriteBenchComparison(stdout, console.Terminal(), c)
+		err = terminal.WriteBenchComparison(stdout, console.Terminal(), c)
 	}
 	if err != nil {
 		return err
 	}
 	switch gated, worst := c.GateStatus(); {
-	case gated && worst == verdict.Violated:
+	case gated && worst == result.Violated:
 		return exitcode.With(verdict.ExitGate, exitcode.ErrShown)
-	case gated && worst == verdict.Inconclusive:
+	case gated && worst == result.Inconclusive:
 		return exitcode.With(verdict.ExitInconclusive, exitcode.ErrShown)
 	}
 	return nil
@@ -71,14 +72,14 @@ func compareServices(stdout io.Writer, f Options, before, after bench.Service, l
 		e.SetIndent("", "  ")
 		err = e.Encode(map[string]any{"changes": changes})
 	default:
-		err = reports.WriteServiceComparison(stdout, console.Terminal(), before, after, changes)
+		err = terminal.WriteServiceComparison(stdout, console.Terminal(), before, after, changes)
 	}
 	switch status := changes[0].Gate.Status; { // of first requests
 	case err != nil:
 		return err
-	case status == verdict.Violated:
+	case status == result.Violated:
 		return exitcode.With(verdict.ExitGate, exitcode.ErrShown)
-	case status == verdict.Inconclusive:
+	case status == result.Inconclusive:
 		return exitcode.With(verdict.ExitInconclusive, exitcode.ErrShown)
 	}
 	return nil

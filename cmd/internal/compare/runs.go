@@ -12,11 +12,11 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -131,7 +131,7 @@ func (f Options) comparePair(a, b string) (verdict.Comparison, error) {
 
 // ReadSide checks a run again. If its latencies are unreadable, the comparison reports that.
 func ReadSide(dir string) (verdict.Side, error) {
-	run, err := harness.Judge(dir)
+	run, err := run.Judge(dir)
 	if err != nil {
 		return verdict.Side{}, err
 	}
@@ -139,9 +139,9 @@ func ReadSide(dir string) (verdict.Side, error) {
 }
 
 // SideOf adds the latencies in its directory to a run.
-func SideOf(dir string, run verdict.Run) verdict.Side {
-	s := verdict.Side{Name: dir, Run: run}
-	if set, err := stats.ReadLog(filepath.Join(dir, harness.FileLatency)); err == nil && harness.Intact(dir, run, harness.FileLatency) {
+func SideOf(dir string, r verdict.Run) verdict.Side {
+	s := verdict.Side{Name: dir, Run: r}
+	if set, err := stats.ReadLog(filepath.Join(dir, run.FileLatency)); err == nil && run.Intact(dir, r, run.FileLatency) {
 		s.Latency = set
 	}
 	return s

@@ -8,17 +8,20 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/idemstorm/idemstorm/cmd/internal/conformance"
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/conformance"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
-	"github.com/idemstorm/idemstorm/harness/tempdir"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Options are the flags of `conformance`.
@@ -58,13 +61,13 @@ func Run(ctx context.Context, w io.Writer, f Options, request conformance.Reques
 	}
 	show := console.NewProgress(f.Quiet || f.JSON)
 	options := conformance.Options{
-		Target: f.Target, Seed: seed.New(), Dir: dir.Path, Progress: func(scenario string) harness.Progress { return console.NamedPhases(show, scenario) },
+		Target: f.Target, Seed: seed.New(), Dir: dir.Path, Progress: func(scenario string) run.Progress { return console.NamedPhases(show, scenario) },
 	}
 	if len(f.Target.LoadHosts()) > 0 {
 		options.Limits = loadgen.Limits{Rate: f.Rate, Total: f.Total}
 	}
 	result, err := conformance.Run(ctx, postgres, options)
-	if request.URL != "" && errors.Is(err, harness.ErrTargetFile) {
+	if request.URL != "" && errors.Is(err, service.ErrTargetFile) {
 		err = fmt.Errorf("%w; for a URL, these are --body, --header and --method", err)
 	}
 	if err = errors.Join(err, postgres.Close(), dir.Remove()); err != nil {
@@ -79,9 +82,9 @@ func Run(ctx context.Context, w io.Writer, f Options, request conformance.Reques
 	case f.Quiet:
 		fmt.Fprintln(w, result.Sentence())
 	default:
-		err = errors.Join(err, reports.WriteConformanceText(w, console.Terminal(), result))
+		err = errors.Join(err, terminal.WriteConformanceText(w, console.Terminal(), result))
 		if f.Out != "" {
-			fmt.Fprintf(w, "\nReport: %s\n", filepath.Join(f.Out, reports.IndexFile))
+			fmt.Fprintf(w, "\nReport: %s\n", filepath.Join(f.Out, model.IndexFile))
 		}
 	}
 	if err == nil && result.Exit() != verdict.ExitHeld {

@@ -7,7 +7,9 @@ import (
 	"io"
 	"os"
 
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/annotations"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // PrintJSON writes a value as indented JSON.
@@ -21,12 +23,12 @@ func PrintJSON(w io.Writer, v any) error {
 }
 
 // Terminal describes standard output: its width, and whether it shows colours.
-func Terminal() reports.Terminal { return reports.DetectTerminal(os.Stdout, os.Getenv) }
+func Terminal() terminal.Terminal { return terminal.DetectTerminal(os.Stdout, os.Getenv) }
 
 // ShowAlerts shows alerts on GitHub's pages if GitHub runs this command. It reads them from stderr too, where they are no part of the results.
-func ShowAlerts(alerts []reports.Alert) error {
+func ShowAlerts(alerts []model.Alert) error {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return nil
 	}
-	return reports.WriteAnnotations(os.Stderr, alerts)
+	return annotations.WriteAnnotations(os.Stderr, alerts)
 }

@@ -10,13 +10,13 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // WriteNote writes a remark to w, which leads to a file. A log keeps it in one line, which can be searched for.
 func WriteNote(w io.Writer, to *os.File, text string) {
 	text = Printable(text)
-	if width := reports.DetectTerminal(to, os.Getenv).Width; width > 0 && term.IsTerminal(int(to.Fd())) {
+	if width := terminal.DetectTerminal(to, os.Getenv).Width; width > 0 && term.IsTerminal(int(to.Fd())) {
 		text = wrapNote(text, width)
 	}
 	fmt.Fprintln(w, text)

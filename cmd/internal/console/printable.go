@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"unicode/utf8"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -22,7 +22,7 @@ func Printable(text string) string {
 	if loaded := LoadedTarget.Load(); loaded != nil {
 		t = *loaded
 	}
-	return control.ReplaceAllStringFunc(strings.ToValidUTF8(harness.Redact(t, text), "\uFFFD"), spellControl)
+	return control.ReplaceAllStringFunc(strings.ToValidUTF8(service.Redact(t, text), "\uFFFD"), spellControl)
 }
 
 var (

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
@@ -43,7 +43,7 @@ func ProgressWriter(show *progress.Progress, stdout io.Writer) io.Writer {
 }
 
 // NamedPhases returns a progress that shows a name before each phase, as in "race: start the server".
-func NamedPhases(show *progress.Progress, name string) harness.Progress { return named{show, name} }
+func NamedPhases(show *progress.Progress, name string) run.Progress { return named{show, name} }
 
 // named adds the scenario's name to the phase.
 type named struct {

@@ -12,8 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/prompt"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
 
 var errNoAgreement = errors.New("nothing was run. Stop your own stores, or check where the service gets their addresses; " +
@@ -35,7 +35,7 @@ func (f *Options) agree(ctx context.Context, w io.Writer, why string) error {
 // AgreeToFile asks before the first test of a loaded file on this machine: a colleague may have written it under the
 // seal. Loading has named the risk.
 func (f *Options) AgreeToFile(ctx context.Context, w io.Writer, file string, t target.Target) error {
-	if why, _ := harness.Exposure(t); why == "" || !harness.GuidesSetup(t) {
+	if why := unnamed.WhyUnguarded(t); why == "" || !target.Has(t, target.GuidedSetup) {
 		return nil
 	}
 	if _, err := os.Stat(agreementFile(file)); err == nil || f.getAgreement(ctx, w, file) {

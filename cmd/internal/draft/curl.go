@@ -16,10 +16,11 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/specfile"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
 
 // Options describe a service without a target file.
@@ -66,7 +67,7 @@ func (f *Options) SaveTarget(ctx context.Context, w io.Writer, command []string,
 	var found target.Survey
 	unsealed := !f.Sealed
 	service.Survey = func(port int) target.Survey {
-		found = harness.Survey(ctx, ".", target.Stated{
+		found = survey(ctx, ".", target.Stated{
 			Command: command, Port: port, Allow: f.Allow, MySQL: f.MySQL != "",
 			HasTables: f.Schema != "", Migrates: f.Migrate != "", Unsealed: unsealed, BinDir: binDir,
 		})
@@ -110,7 +111,7 @@ func (f *Options) SaveTarget(ctx context.Context, w io.Writer, command []string,
 	if err != nil {
 		return err
 	}
-	unguarded, _ := harness.Exposure(parsed)
+	unguarded := unnamed.WhyUnguarded(parsed)
 	if unguarded != "" && !unsealed && f.Migrate+f.Seed != "" { // one through docker rules out the seal that the survey expected
 		unsealed = true
 		if _, file, err = f.draft(service); err != nil {
@@ -154,7 +155,7 @@ func (f *Options) SaveTarget(ctx context.Context, w io.Writer, command []string,
 	if file.Warning != "" {
 		console.WriteNote(w, os.Stdout, fmt.Sprintf("Warning about %s: %s.", f.Save, file.Warning))
 	}
-	next := "idemstorm test " + harness.Quote(f.Save)
+	next := "idemstorm test " + run.Quote(f.Save)
 	if len(file.Variables) > 0 {
 		next += ", with " + strings.Join(slices.Sorted(maps.Keys(file.Variables)), ", ") + " set"
 	}

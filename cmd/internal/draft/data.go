@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/specfile"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 

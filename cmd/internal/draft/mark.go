@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/specfile"
+	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
 )
 
 // Mark begins the last line of a target file that a curl line has written, and that has never passed the check.

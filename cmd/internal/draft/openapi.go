@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/loopback"
-	"github.com/idemstorm/idemstorm/harness/openapi"
+	"github.com/idemstorm/idemstorm/harness/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/base/openapi"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -24,7 +24,7 @@ func resultsHide(in, name, value string) bool {
 	}
 	text, _ := json.Marshal(map[string]any{"version": 2, "start": start, "request": request}) // texts never fail
 	t, err := target.Parse("any.yaml", text)
-	return err == nil && harness.Redact(t, map[string]string{name: value})[name] != value // the real file reports an error
+	return err == nil && service.Redact(t, map[string]string{name: value})[name] != value // the real file reports an error
 }
 
 // anyTarget knows only the secrets of the environment. Unlike the zero value, it looks for them once.
@@ -35,5 +35,5 @@ var anyTarget = sync.OnceValue(func() target.Target {
 
 // isCredential says whether reports would hide the value of a field.
 func isCredential(name, value string) bool {
-	return harness.Redact(anyTarget(), map[string]string{name: value})[name] != value
+	return service.Redact(anyTarget(), map[string]string{name: value})[name] != value
 }

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // ByCause adds the exit code to errors about the target or its database.
@@ -15,7 +16,7 @@ func ByCause(err error) error {
 	switch {
 	case errors.Is(err, testbed.ErrUnreachable):
 		return With(verdict.ExitUnreachable, err)
-	case errors.Is(err, harness.ErrOtherPlan), errors.Is(err, harness.ErrTargetFile):
+	case errors.Is(err, run.ErrOtherPlan), errors.Is(err, service.ErrTargetFile):
 		return With(verdict.ExitUsage, err)
 	}
 	return err

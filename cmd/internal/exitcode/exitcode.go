@@ -4,7 +4,7 @@ package exitcode
 import (
 	"errors"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // ErrShown sets an exit code without printing an error, since the command has printed the verdict already.

@@ -7,12 +7,15 @@ import (
 	"io"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
-func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f Options) (code int, err error) {
+func exploreCrashes(ctx context.Context, w io.Writer, x *exploration.Exploration, f Options) (code int, err error) {
 	f.show.Phase("learn the statements", 0)
 	total := 0
 	f.Crash.Progress = func(done, of int) {
@@ -34,14 +37,14 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 	if err != nil {
 		return 0, err
 	}
-	result = harness.Redact(f.Setup.Target, result)
+	result = service.Redact(f.Setup.Target, result)
 	result.Command = f.Command
 	if f.Out != "" {
 		if err = reports.SaveResult(f.Out, result); err == nil {
 			err = reports.SaveCrashHTML(f.Out, result)
 		}
 	}
-	err = errors.Join(err, f.writeAlerts(reports.CrashAlerts(f.Target, result)))
+	err = errors.Join(err, f.writeAlerts(model.CrashAlerts(f.Target, result)))
 	switch {
 	case f.JSON:
 		return result.Exit(), errors.Join(err, console.PrintJSON(w, result))
@@ -49,5 +52,5 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 		_, printed := fmt.Fprintln(w, result.Sentence())
 		return result.Exit(), errors.Join(err, printed)
 	}
-	return result.Exit(), errors.Join(err, reports.WriteCrashes(w, result), printReportPath(w, f.Out))
+	return result.Exit(), errors.Join(err, terminal.WriteCrashes(w, result), printReportPath(w, f.Out))
 }

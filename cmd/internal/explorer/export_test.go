@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 )
 
 // The test and its schedule are committed together, so that no path may name this machine.
@@ -38,7 +38,7 @@ func TestTwoOrders(t *testing.T) { idemtest.ReplaySchedule(t, "testdata/two_orde
 	}
 	saved := filepath.Join(dir, "testdata", "two_orders.json")
 	loaded, err := schedule.Load(saved)
-	if err != nil || loaded.Setup["target"] != "../shop.yaml" || harness.TargetOf(loaded, saved) != file {
+	if err != nil || loaded.Setup["target"] != "../shop.yaml" || search.TargetOf(loaded, saved) != file {
 		t.Errorf("%v: %v", err, loaded)
 	}
 }

@@ -8,15 +8,16 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
 // Options are the flags of `explore`.
 type Options struct {
 	Target      string // a target file; "" is the bundled order server
-	Setup       harness.ExploreOptions
+	Setup       exploration.ExploreOptions
 	Search      explore.Options
 	Requests    string // a number, or the endpoints of requests that run together
 	Keys        string
@@ -25,7 +26,7 @@ type Options struct {
 	NoReduction bool
 	Replay      string
 	CrashPoints bool
-	Crash       harness.CrashOptions
+	Crash       exploration.CrashOptions
 	Export      string // takes the counterexample as a test
 	Out         string
 	Queue       string // whose workers play the schedules
@@ -108,7 +109,7 @@ func (f *Options) takeRequests() error {
 	default:
 		f.Setup.Together = strings.Split(strings.ReplaceAll(f.Requests, " ", ""), ",")
 	}
-	if f.Setup.Keys = harness.KeyUse(f.Keys); len(f.Setup.Together) == 0 {
+	if f.Setup.Keys = rig.KeyUse(f.Keys); len(f.Setup.Together) == 0 {
 		if f.Keys != "" {
 			return errors.New("--keys: it is for requests to named endpoints; add --requests refund,capture or --all-pairs")
 		}

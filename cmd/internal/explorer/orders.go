@@ -10,29 +10,34 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/queue"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/workers"
+	"github.com/idemstorm/idemstorm/harness/workers/queue"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // WriteOrders prints the result of a search, with its counterexample.
 func WriteOrders(w io.Writer, result schedule.Result) error {
-	if err := reports.WriteExploration(w, result); err != nil || result.Schedule == nil {
+	if err := terminal.WriteExploration(w, result); err != nil || result.Schedule == nil {
 		return err
 	}
 	fmt.Fprintln(w)
-	return reports.WriteSchedule(w, result.Schedule)
+	return terminal.WriteSchedule(w, result.Schedule)
 }
 
 // lastSchedule is how long after --time the schedule under way may still take.
 const lastSchedule = 8 * time.Second
 
 // exploreInTime searches, and then goes on with one process, unless --time has ended the search without a verdict.
-func exploreInTime(ctx context.Context, x *harness.Exploration, search explore.Options) (schedule.Result, error) {
+func exploreInTime(ctx context.Context, x *exploration.Exploration, search explore.Options) (schedule.Result, error) {
 	limited := ctx
 	if search.Time > 0 {
 		var cancel context.CancelFunc
@@ -55,7 +60,7 @@ func exploreInTime(ctx context.Context, x *harness.Exploration, search explore.O
 // exploreShared explores with other processes.
 func (f Options) exploreShared(ctx context.Context, search explore.Options) (result schedule.Result, err error) {
 	if f.Out != "" { // the facts stay with the workers, and those of an earlier exploration do not belong to this result
-		if err := os.RemoveAll(filepath.Join(f.Out, harness.FileFacts)); err != nil {
+		if err := os.RemoveAll(filepath.Join(f.Out, rig.FileFacts)); err != nil {
 			return result, err
 		}
 	}
@@ -96,19 +101,19 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	if ctx.Err() != nil && result.Exit() == 0 { // perhaps while one process got all requests
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	}
-	result = harness.Redact(f.Setup.Target, result)
+	result = service.Redact(f.Setup.Target, result)
 	result.Command = f.Command
 	var saved error
 	if f.Out != "" {
 		if result.Schedule != nil {
-			result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(f.Out, reports.ScheduleFile))
+			result.Reproduce = "idemstorm explore --replay " + run.Quote(filepath.Join(f.Out, reports.ScheduleFile))
 		}
 		saved = reports.SaveExploration(f.Out, result)
 	}
 	if f.Export != "" && result.Schedule != nil {
 		saved = errors.Join(saved, exportSchedule(f.Export, result.Schedule))
 	}
-	saved = errors.Join(saved, f.writeAlerts(reports.ExplorationAlerts(f.Target, result)))
+	saved = errors.Join(saved, f.writeAlerts(model.ExplorationAlerts(f.Target, result)))
 	code = result.Exit()
 
 	switch {
@@ -129,7 +134,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	} else if result.Schedule != nil {
 		fmt.Fprintf(w, "\nRun it again, and save a report: %s --out found\n", f.Command)
 	}
-	if code == 0 && f.Target != "" && len(f.Setup.Together) == 0 && f.Setup.Case == harness.Cases[0].Name {
+	if code == 0 && f.Target != "" && len(f.Setup.Together) == 0 && f.Setup.Case == rig.Cases[0].Name {
 		name := f.Setup.Target.AllEndpoints()[0].Name()
 		fmt.Fprintf(w, "\nNext, test a failure at every statement: %[1]s --crash-points\nRun two requests with different keys at once: %[1]s --requests %[2]s,%[2]s\n", f.Command, name)
 		if f.Setup.Target.LockLifetime != "" {

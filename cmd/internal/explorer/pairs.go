@@ -9,34 +9,38 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // explorePairs explores every pair of endpoints. Each gets a report of its own below that of the list.
-func explorePairs(ctx context.Context, w io.Writer, x *harness.Exploration, f Options) (code int, err error) {
+func explorePairs(ctx context.Context, w io.Writer, x *exploration.Exploration, f Options) (code int, err error) {
 	f.Search.Progress = func(explore.Progress) { f.show.Add(1) }
 	pairs, err := x.ExplorePairs(ctx, f.Search, func(endpoints []string) { f.show.Phase(strings.Join(endpoints, " and "), 0) })
 	f.show.Done()
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return 0, err
 	}
-	pairs = harness.Redact(f.Setup.Target, pairs)
+	pairs = service.Redact(f.Setup.Target, pairs)
 	pairs.Command, err = f.Command, nil
-	var alerts []reports.Alert
+	var alerts []model.Alert
 	for i := range pairs.Pairs {
 		p := &pairs.Pairs[i]
-		p.Result.Command = strings.Replace(f.Command, "--all-pairs", "--requests "+harness.Quote(strings.Join(p.Endpoints, ",")), 1)
+		p.Result.Command = strings.Replace(f.Command, "--all-pairs", "--requests "+run.Quote(strings.Join(p.Endpoints, ",")), 1)
 		if f.Out != "" {
 			p.Dir = strings.Join(p.Endpoints, "+")
 			dir := filepath.Join(f.Out, p.Dir)
 			if p.Result.Schedule != nil {
-				p.Result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, reports.ScheduleFile))
+				p.Result.Reproduce = "idemstorm explore --replay " + run.Quote(filepath.Join(dir, reports.ScheduleFile))
 			}
 			err = errors.Join(err, reports.SaveExploration(dir, p.Result))
 		}
-		alerts = append(alerts, reports.ExplorationAlerts(f.Target, p.Result)...)
+		alerts = append(alerts, model.ExplorationAlerts(f.Target, p.Result)...)
 	}
 	if f.Out != "" {
 		err = errors.Join(err, reports.SaveResult(f.Out, pairs), reports.SavePairsHTML(f.Out, pairs))
@@ -49,10 +53,10 @@ func explorePairs(ctx context.Context, w io.Writer, x *harness.Exploration, f Op
 		_, printed := fmt.Fprintln(w, pairs.Sentence())
 		return pairs.Exit(), errors.Join(err, printed)
 	}
-	err = errors.Join(err, reports.WritePairs(w, pairs))
+	err = errors.Join(err, terminal.WritePairs(w, pairs))
 	if worst := pairs.Pairs; len(worst) > 0 && worst[0].Result.Schedule != nil {
 		fmt.Fprintf(w, "\nThe worst one:\n\n")
-		err = errors.Join(err, reports.WriteSchedule(w, worst[0].Result.Schedule))
+		err = errors.Join(err, terminal.WriteSchedule(w, worst[0].Result.Schedule))
 		fmt.Fprintf(w, "\nExplore it again: %s\n", worst[0].Result.Command)
 	}
 	return pairs.Exit(), errors.Join(err, printReportPath(w, f.Out))

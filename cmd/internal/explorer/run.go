@@ -13,11 +13,15 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Run searches orders, crash points or pairs, or replays a schedule, and prints and saves the result.
@@ -28,7 +32,7 @@ func Run(ctx context.Context, w io.Writer, f Options) error {
 		if saved, err = schedule.Load(f.Replay); err != nil {
 			return exitcode.With(verdict.ExitUsage, err)
 		}
-		f.Target = cmp.Or(f.Target, harness.TargetOf(saved, f.Replay))
+		f.Target = cmp.Or(f.Target, search.TargetOf(saved, f.Replay))
 		if saved.Setup["target"] != "" { // the schedule may be saved again, in another directory
 			if saved.Setup["target"], err = filepath.Abs(f.Target); err != nil {
 				return err
@@ -58,7 +62,7 @@ func Run(ctx context.Context, w io.Writer, f Options) error {
 		}
 		return exitcode.With(cmp.Or(code, verdict.ExitUnreachable), err)
 	}
-	x, clean, err := harness.OpenTemporaryExploration(ctx, f.Setup)
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, f.Setup)
 	f.show.Done()
 	if err != nil {
 		return exitcode.StoppedOr(ctx, exitcode.With(verdict.ExitUnreachable, err))
@@ -87,7 +91,7 @@ func Run(ctx context.Context, w io.Writer, f Options) error {
 }
 
 // writeAlerts saves alerts for code scanning beside the report, and shows them on GitHub's pages.
-func (f Options) writeAlerts(alerts []reports.Alert) error {
+func (f Options) writeAlerts(alerts []model.Alert) error {
 	if f.Out == "" {
 		return console.ShowAlerts(alerts)
 	}
@@ -98,14 +102,14 @@ func printReportPath(w io.Writer, dir string) error {
 	if dir == "" {
 		return nil
 	}
-	_, err := fmt.Fprintf(w, "\nReport: %s\n", filepath.Join(dir, reports.HTMLFile))
+	_, err := fmt.Fprintf(w, "\nReport: %s\n", filepath.Join(dir, model.HTMLFile))
 	return err
 }
 
 // replaySchedule runs a saved schedule again, or the orders around it if the server sends other statements now.
-func replaySchedule(ctx context.Context, w io.Writer, x *harness.Exploration, s *schedule.Schedule, f Options) (code int, err error) {
+func replaySchedule(ctx context.Context, w io.Writer, x *exploration.Exploration, s *schedule.Schedule, f Options) (code int, err error) {
 	again, err := x.Replay(ctx, s)
-	again = harness.Redact(f.Setup.Target, again)
+	again = service.Redact(f.Setup.Target, again)
 	switch {
 	case err != nil:
 		return 0, err
@@ -114,7 +118,7 @@ func replaySchedule(ctx context.Context, w io.Writer, x *harness.Exploration, s 
 	case f.JSON:
 		err = console.PrintJSON(w, again.Schedule)
 	default:
-		err = reports.WriteReplay(w, again.Schedule, again.Changed, again.Around)
+		err = terminal.WriteReplay(w, again.Schedule, again.Changed, again.Around)
 	}
 	return again.Exit(), err
 }

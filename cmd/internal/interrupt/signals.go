@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // endWithin is how long a command has after a signal to save its results. It lies after linger.LastRead, and so far
@@ -24,8 +24,8 @@ var InterimDir atomic.Pointer[string]
 
 // showInterim prints the summary that was last saved, since no time is left to make another.
 func showInterim(w io.Writer, dir string) {
-	summary, _ := os.ReadFile(filepath.Join(dir, reports.MarkdownFile)) // the report may exist without it
-	fmt.Fprintf(w, "%sReport so far: %s\n", summary, filepath.Join(dir, reports.HTMLFile))
+	summary, _ := os.ReadFile(filepath.Join(dir, model.MarkdownFile)) // the report may exist without it
+	fmt.Fprintf(w, "%sReport so far: %s\n", summary, filepath.Join(dir, model.HTMLFile))
 }
 
 // UntilSignal returns a context that ends at Ctrl-C, SIGTERM or SIGHUP. If the command is still busy endWithin later,

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // writeManPages writes the pages of a command and of those below it.
@@ -32,7 +32,7 @@ func writeManPages(cmd *cobra.Command, dir string, date time.Time) error {
 	}
 	cmd.InitDefaultHelpFlag()
 	page := fmt.Appendf(nil, ".TH %q \"1\" %q %q \"Idemstorm\"\n.nh\n",
-		strings.ToUpper(manName(cmd)), date.Format("Jan 2006"), "idemstorm "+harness.Version())
+		strings.ToUpper(manName(cmd)), date.Format("Jan 2006"), "idemstorm "+run.Version())
 	section := func(title, text string) {
 		if text != "" {
 			page = fmt.Appendf(page, ".SH %s\n%s\n", title, text)

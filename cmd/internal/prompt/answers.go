@@ -8,10 +8,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // AcceptRecommended answers the open questions of a test as they recommend. It returns the target file.
@@ -34,8 +34,8 @@ func AcceptRecommended(out io.Writer, dirs []string, file string) (string, error
 }
 
 // openQuestions asks about each route without a key by itself, since a log-in may repeat and a checkout must not.
-func openQuestions(r combined.Result) (open []verdict.Question) {
-	const repeating verdict.QuestionKind = "repeating"
+func openQuestions(r combined.Result) (open []result.Question) {
+	const repeating result.QuestionKind = "repeating"
 	for _, q := range r.Judge().Questions {
 		if q.Kind != repeating {
 			open = append(open, q.Question)
@@ -53,10 +53,10 @@ func openQuestions(r combined.Result) (open []verdict.Question) {
 }
 
 // recommended lists the lines that a review recommends, each once.
-func recommended(questions ...verdict.Question) (fixes []verdict.Fix) {
+func recommended(questions ...result.Question) (fixes []result.Fix) {
 	for _, q := range questions {
 		for _, f := range q.Fixes {
-			if f.Recommended && !slices.ContainsFunc(fixes, func(old verdict.Fix) bool { return old.Line() == f.Line() }) {
+			if f.Recommended && !slices.ContainsFunc(fixes, func(old result.Fix) bool { return old.Line() == f.Line() }) {
 				fixes = append(fixes, f)
 			}
 		}
@@ -65,9 +65,9 @@ func recommended(questions ...verdict.Question) (fixes []verdict.Fix) {
 }
 
 // writeFixes writes each line that fits into a target file, and says so.
-func writeFixes(out io.Writer, file string, fixes ...verdict.Fix) (failed error) {
+func writeFixes(out io.Writer, file string, fixes ...result.Fix) (failed error) {
 	for _, fix := range fixes {
-		if err := harness.Answer(file, fix); err != nil {
+		if err := preflight.Declare(file, fix); err != nil {
 			failed = errors.Join(failed, err)
 			continue
 		}

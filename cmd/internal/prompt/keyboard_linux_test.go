@@ -10,9 +10,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/idemstorm/idemstorm/harness/combined"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // typist presses its next key whenever it is asked for one.
@@ -59,7 +61,7 @@ func atTerminal(t *testing.T, keys ...string) Prompt {
 	return Prompt{in: bufio.NewReader(tty), out: &typist{keyboard, keys}, file: file, tty: tty}
 }
 
-var counting = verdict.Question{Kind: verdict.AmbiguousPlace, Place: "jobs.n", Owner: "jobs", Text: "It counts.", Fixes: []verdict.Fix{
+var counting = result.Question{Kind: result.AmbiguousPlace, Place: "jobs.n", Owner: "jobs", Text: "It counts.", Fixes: []result.Fix{
 	{Field: "once", Value: "jobs.n", List: true}, {Field: "not_compared", Value: "jobs.n", List: true, Recommended: true},
 }}
 
@@ -67,7 +69,7 @@ func TestOneKeyWithoutEnterAnswersAReview(t *testing.T) {
 	const arrowUp, ctrlD = "\x1b[A", "\x04"
 	for keys, added := range map[string]string{"a": "not_compared: [jobs.n]\n", "o 1": "once: [jobs.n]\n", arrowUp + " s": "", ctrlD: ""} {
 		p := atTerminal(t, strings.Fields(keys)...)
-		err := p.review(t.Context(), []verdict.Question{counting})
+		err := p.review(t.Context(), []result.Question{counting})
 		if got, _ := os.ReadFile(p.file); err != nil || string(got) != beforeKeys+added {
 			t.Errorf("%q: %v\n%s", keys, err, got)
 		}
@@ -84,7 +86,7 @@ func TestOneKeyAtTheEndOfATestWritesTheRecommendedLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := p.AcceptAtEnd(t.Context(), reports.NewCombined(result), dir)
-		_, missing := os.Stat(filepath.Join(dir, reports.HTMLFile))
+		_, missing := os.Stat(filepath.Join(dir, model.HTMLFile))
 		if got, _ := os.ReadFile(p.file); err != nil || string(got) != beforeKeys+added || (missing == nil) != (added != "") {
 			t.Errorf("%q: %v, %v\n%s", key, err, missing, got)
 		}

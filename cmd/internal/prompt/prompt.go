@@ -17,9 +17,11 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // HasUser reports whether somebody sits at a terminal. Some CI servers give a job one.
@@ -31,10 +33,10 @@ func HasUser() bool {
 type Prompt struct {
 	in       *bufio.Reader
 	out      io.Writer
-	terminal reports.Terminal
+	terminal terminal.Terminal
 	file     string
-	asked    []verdict.Question // the user has skipped them during the test
-	tty      *os.File           // from which in reads; nil if each answer ends with Enter
+	asked    []result.Question // the user has skipped them during the test
+	tty      *os.File          // from which in reads; nil if each answer ends with Enter
 }
 
 // New asks the user at the terminal.
@@ -59,7 +61,7 @@ func (p Prompt) AcceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 			return code, exitcode.With(verdict.ExitUsage, err)
 		}
 	}
-	open = slices.DeleteFunc(open, func(q verdict.Question) bool {
+	open = slices.DeleteFunc(open, func(q result.Question) bool {
 		return len(recommended(q)) > 0 || len(q.Fixes) == 0 || slices.ContainsFunc(p.asked, q.Same)
 	})
 	if len(open) > 0 {
@@ -67,8 +69,8 @@ func (p Prompt) AcceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 		if err != nil {
 			return code, err
 		}
-		if slices.ContainsFunc(written, func(f verdict.Fix) bool { return !f.Declares() }) {
-			_, err = fmt.Fprintln(p.out, "These answers need a new test: idemstorm test "+harness.Quote(p.file))
+		if slices.ContainsFunc(written, func(f result.Fix) bool { return !f.Declares() }) {
+			_, err = fmt.Fprintln(p.out, "These answers need a new test: idemstorm test "+run.Quote(p.file))
 			return code, err
 		}
 	}
@@ -108,13 +110,13 @@ func (p Prompt) Password(ctx context.Context, question string) string {
 }
 
 // review shows the questions together, and takes one answer for all their recommendations. It asks the others one by one.
-func (p Prompt) review(ctx context.Context, questions []verdict.Question) error {
+func (p Prompt) review(ctx context.Context, questions []result.Question) error {
 	fixes := recommended(questions...)
 	if len(fixes) == 0 {
 		return p.ask(ctx, questions)
 	}
 	fmt.Fprintln(p.out)
-	if err := reports.WriteQuestions(p.out, p.terminal, questions); err != nil {
+	if err := terminal.WriteQuestions(p.out, p.terminal, questions); err != nil {
 		return err
 	}
 	for range mostTries {
@@ -128,7 +130,7 @@ func (p Prompt) review(ctx context.Context, questions []verdict.Question) error 
 			if err := writeFixes(p.out, p.file, fixes...); err != nil {
 				fmt.Fprintln(p.out, console.Printable(err.Error()))
 			}
-			return p.ask(ctx, slices.DeleteFunc(slices.Clone(questions), func(q verdict.Question) bool {
+			return p.ask(ctx, slices.DeleteFunc(slices.Clone(questions), func(q result.Question) bool {
 				return len(q.Fixes) == 0 || len(recommended(q)) > 0
 			}))
 		}
@@ -137,18 +139,18 @@ func (p Prompt) review(ctx context.Context, questions []verdict.Question) error 
 }
 
 // ask asks each question that has answers to choose from, and shows the others.
-func (p Prompt) ask(ctx context.Context, questions []verdict.Question) error {
+func (p Prompt) ask(ctx context.Context, questions []result.Question) error {
 	_, err := p.answer(ctx, questions)
 	return err
 }
 
 // answer is ask, and returns the lines that it has written.
-func (p Prompt) answer(ctx context.Context, questions []verdict.Question) (written []verdict.Fix, _ error) {
+func (p Prompt) answer(ctx context.Context, questions []result.Question) (written []result.Fix, _ error) {
 	for _, q := range questions {
 		if ctx.Err() != nil {
 			break
 		}
-		if err := reports.WriteChoices(p.out, p.terminal, q); err != nil {
+		if err := terminal.WriteChoices(p.out, p.terminal, q); err != nil {
 			return written, err
 		}
 		fix, chosen := p.choose(ctx, q.Fixes)
@@ -168,7 +170,7 @@ func (p Prompt) answer(ctx context.Context, questions []verdict.Question) (writt
 // mostTries bounds how often a question is repeated after input that is no answer.
 const mostTries = 5
 
-func (p Prompt) choose(ctx context.Context, fixes []verdict.Fix) (fix verdict.Fix, chosen bool) {
+func (p Prompt) choose(ctx context.Context, fixes []result.Fix) (fix result.Fix, chosen bool) {
 	var numbers []string
 	for i := range fixes {
 		numbers = append(numbers, strconv.Itoa(i+1))
@@ -223,7 +225,7 @@ func (p Prompt) readKey() (string, error) {
 }
 
 // ReviewDuringTest is review, and notes the questions, so that the end of the test does not ask them again.
-func (p *Prompt) ReviewDuringTest(ctx context.Context, questions []verdict.Question) error {
+func (p *Prompt) ReviewDuringTest(ctx context.Context, questions []result.Question) error {
 	p.asked = append(p.asked, questions...)
 	return p.review(ctx, questions)
 }

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
 	const before = "version: 2 # kept\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
-	q := verdict.Question{Text: "The log grows.", Example: `{"n": 1}`, Fixes: []verdict.Fix{
+	q := result.Question{Text: "The log grows.", Example: `{"n": 1}`, Fixes: []result.Fix{
 		{If: "this is an effect", Field: "once", Value: "log", List: true},
 		{If: "it only logs", Field: "not_compared", Value: "log", List: true},
 	}}
@@ -24,7 +24,7 @@ func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		var shown strings.Builder
-		err := Prompt{in: bufio.NewReader(strings.NewReader(typed)), out: &shown, file: file}.ask(t.Context(), []verdict.Question{q})
+		err := Prompt{in: bufio.NewReader(strings.NewReader(typed)), out: &shown, file: file}.ask(t.Context(), []result.Question{q})
 		if got, _ := os.ReadFile(file); err != nil || string(got) != before+added || !strings.Contains(shown.String(), `Example      {"n": 1}`) {
 			t.Errorf("%q: %v\n%s\n%s", typed, err, got, &shown)
 		}
@@ -33,11 +33,11 @@ func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
 
 func TestOneAnswerAcceptsAllRecommendedLines(t *testing.T) {
 	const before = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
-	questions := []verdict.Question{
-		{Owner: "jobs", Text: "It counts.", Fixes: []verdict.Fix{
+	questions := []result.Question{
+		{Owner: "jobs", Text: "It counts.", Fixes: []result.Fix{
 			{Field: "once", Value: "jobs.n", List: true}, {Field: "not_compared", Value: "jobs.n", List: true, Recommended: true},
 		}},
-		{Owner: "m.example", Text: "It is lost.", Fixes: []verdict.Fix{{Field: "calls", Value: "{m.example: {may_be: lost}}", Recommended: true}}},
+		{Owner: "m.example", Text: "It is lost.", Fixes: []result.Fix{{Field: "calls", Value: "{m.example: {may_be: lost}}", Recommended: true}}},
 	}
 	for typed, added := range map[string]string{
 		"a\n": "not_compared: [jobs.n]\ncalls: {m.example: {may_be: lost}}\n", "o\n1\ns\n": "once: [jobs.n]\n", "\ns\n": "", "": "",

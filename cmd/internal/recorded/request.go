@@ -13,7 +13,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/idemstorm/idemstorm/harness/loopback"
+	"github.com/idemstorm/idemstorm/harness/base/loopback"
 )
 
 // request is a recorded request.

@@ -9,16 +9,16 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 func judgeAll(dirs []string) ([]verdict.Run, error) {
 	defer delayGC()()
 	var runs []verdict.Run
 	for _, dir := range dirs {
-		run, err := harness.Judge(dir)
+		run, err := run.Judge(dir)
 		if err != nil {
 			return nil, exitcode.With(verdict.ExitUsage, err)
 		}
@@ -47,7 +47,7 @@ func Check(stdout io.Writer, dirs []string, file string, answered, asJSON bool) 
 	case asJSON:
 		err = json.NewEncoder(stdout).Encode(runs)
 	default:
-		err = errors.Join(reports.WriteTerminal(stdout, console.Terminal(), runs...), reports.WriteNotJudged(stdout, console.Terminal(), runs...))
+		err = errors.Join(terminal.WriteTerminal(stdout, console.Terminal(), runs...), terminal.WriteNotJudged(stdout, console.Terminal(), runs...))
 	}
 	if err != nil {
 		return err

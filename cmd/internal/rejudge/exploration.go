@@ -11,10 +11,12 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/explorer"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // savedResult is the directory of an exploration or of a test, judged again.
@@ -28,7 +30,7 @@ type savedResult struct {
 // splitExplorations judges the directories that explorations have written, and returns the others.
 func splitExplorations(dirs []string) (list []savedResult, runs []string, err error) {
 	for _, dir := range dirs {
-		path := filepath.Join(dir, reports.ExplorationFile)
+		path := filepath.Join(dir, html.ExplorationFile)
 		data, err := os.ReadFile(path)
 		if err != nil {
 			runs = append(runs, dir)
@@ -48,17 +50,17 @@ func judgeExploration(dir string, data []byte) (savedResult, error) {
 	if err := json.Unmarshal(data, &kind); err != nil {
 		return savedResult{}, err
 	}
-	facts := harness.Rejudge(dir)
+	facts := rig.Rejudge(dir)
 	switch {
 	case kind.Points != nil:
-		return loadResult(dir, data, facts.Crashes, reports.WriteCrashes, reports.SaveCrashHTML)
+		return loadResult(dir, data, facts.Crashes, terminal.WriteCrashes, reports.SaveCrashHTML)
 	case kind.Pairs != nil:
 		return loadResult(dir, data, func(all schedule.Pairs) schedule.Pairs {
 			for i := range all.Pairs {
 				all.Pairs[i].Result = facts.Orders(all.Pairs[i].Result)
 			}
 			return all
-		}, reports.WritePairs, reports.SavePairsHTML)
+		}, terminal.WritePairs, reports.SavePairsHTML)
 	case kind.Outcomes != nil:
 		return loadResult(dir, data, facts.Orders, explorer.WriteOrders, reports.SaveExplorationHTML)
 	}

@@ -10,8 +10,10 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // Limits of an index.
@@ -23,7 +25,7 @@ const (
 // Index writes an index.html of every run below dir, including unreadable ones. It uses the verdicts in the run.json files; `check`
 // determines them again.
 func Index(stdout io.Writer, dir string) error {
-	var found []reports.RunEntry
+	var found []html.RunEntry
 	unreadable := 0
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -41,8 +43,8 @@ func Index(stdout io.Writer, dir string) error {
 			isRun = len(histories) > 0
 		}
 		if isRun {
-			_, noReport := os.Stat(filepath.Join(path, reports.HTMLFile))
-			found = append(found, reports.RunEntry{Dir: relative, Run: run, Err: err, Report: noReport == nil})
+			_, noReport := os.Stat(filepath.Join(path, model.HTMLFile))
+			found = append(found, html.RunEntry{Dir: relative, Run: run, Err: err, Report: noReport == nil})
 			if err != nil {
 				unreadable++
 			}
@@ -64,6 +66,6 @@ func Index(stdout io.Writer, dir string) error {
 	if err := reports.SaveOverview(dir, found); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(stdout, "%d runs, %d of them unreadable: %s\n", len(found), unreadable, filepath.Join(dir, reports.IndexFile))
+	_, err = fmt.Fprintf(stdout, "%d runs, %d of them unreadable: %s\n", len(found), unreadable, filepath.Join(dir, model.IndexFile))
 	return err
 }

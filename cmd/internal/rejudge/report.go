@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/html"
 )
 
 // Report judges saved results again, and writes their reports. file may name the target file of a test.
@@ -21,7 +22,7 @@ func Report(dirs []string, file string) error {
 		return err
 	}
 	parent := filepath.Dir(filepath.Clean(dirs[0]))
-	var entries []reports.Entry
+	var entries []html.Entry
 	for i, dir := range dirs {
 		if err := reports.Save(dir, runs[i]); err != nil {
 			return err
@@ -30,7 +31,7 @@ func Report(dirs []string, file string) error {
 		if err != nil {
 			return err
 		}
-		entries = append(entries, reports.Entry{Dir: filepath.ToSlash(relative), Run: runs[i]})
+		entries = append(entries, html.Entry{Dir: filepath.ToSlash(relative), Run: runs[i]})
 	}
 	if len(dirs) == 1 {
 		return nil

@@ -9,10 +9,11 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // IsTest reports whether idemstorm test has written a directory.
@@ -56,7 +57,7 @@ func concludeAgain(w io.Writer, test stages.Rejudged, dir string) error {
 		fmt.Fprintln(w, console.Printable(note))
 	}
 	saving := test.SaveReports()
-	return errors.Join(saving, reports.NewCombined(test.Result).WriteVerdict(w, console.Terminal(), filepath.Join(dir, reports.HTMLFile)))
+	return errors.Join(saving, reports.NewCombined(test.Result).WriteVerdict(w, console.Terminal(), filepath.Join(dir, model.HTMLFile)))
 }
 
 // splitSaved judges the directories of tests and explorations, and returns the others.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // runsDir holds the results of commands without --out.

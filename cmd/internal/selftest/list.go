@@ -11,9 +11,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/trials"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // runList runs the named services of a list, or all, and prints a table at the end.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/trials"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // RecordOptions are the flags of `zoo record`.

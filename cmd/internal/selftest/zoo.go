@@ -14,11 +14,11 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/trials"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/target/zoo"
 )
 
@@ -197,9 +197,9 @@ func ListVariants(stdout io.Writer, asJSON bool) error {
 		}
 		return nil
 	}
-	var entries []reports.Listed
+	var entries []terminal.Listed
 	for _, v := range zoo.All {
-		entries = append(entries, reports.Listed{Cells: []string{v.Name, v.Invariant, v.Scenario}, Text: v.Story})
+		entries = append(entries, terminal.Listed{Cells: []string{v.Name, v.Invariant, v.Scenario}, Text: v.Story})
 	}
-	return reports.WriteList(stdout, console.Terminal(), entries)
+	return terminal.WriteList(stdout, console.Terminal(), entries)
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/compare"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
 

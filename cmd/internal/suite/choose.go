@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -53,7 +53,7 @@ func (f *Options) choose(args []string) (chosen []namedScenario, err error) {
 	}
 	for _, s := range suite {
 		if why := s.CheckTarget(f.Target); why != nil {
-			f.skipped = append(f.skipped, reports.NotRun{Scenario: s.Name, Why: why.Error()})
+			f.skipped = append(f.skipped, terminal.NotRun{Scenario: s.Name, Why: why.Error()})
 			continue
 		}
 		chosen = append(chosen, namedScenario{s, s.Name})

@@ -7,8 +7,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -25,9 +25,9 @@ func Show(stdout io.Writer, name string, asYAML bool) error {
 		}
 		return err
 	}
-	var entries []reports.Listed
+	var entries []terminal.Listed
 	add := func(name, format string, values ...any) {
-		entries = append(entries, reports.Listed{Cells: []string{name}, Text: fmt.Sprintf(format, values...)})
+		entries = append(entries, terminal.Listed{Cells: []string{name}, Text: fmt.Sprintf(format, values...)})
 	}
 	add(s.Name, "%s", s.Summary)
 	add("catches", "%s", strings.TrimSpace(s.Catches))
@@ -40,7 +40,7 @@ func Show(stdout io.Writer, name string, asYAML bool) error {
 		add("fault", "%s on %s at %v for %v", f.Kind, f.On, f.At, f.For)
 	}
 	add("judges", "%s", strings.Join(s.Invariants, ", "))
-	return reports.WriteList(stdout, console.Terminal(), entries)
+	return terminal.WriteList(stdout, console.Terminal(), entries)
 }
 
 // List prints the built-in scenarios.
@@ -49,9 +49,9 @@ func List(stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var entries []reports.Listed
+	var entries []terminal.Listed
 	for _, s := range all {
-		entries = append(entries, reports.Listed{Cells: []string{s.Name, strings.Join(s.Suites, ",")}, Text: s.Summary})
+		entries = append(entries, terminal.Listed{Cells: []string{s.Name, strings.Join(s.Suites, ",")}, Text: s.Summary})
 	}
-	return reports.WriteList(stdout, console.Terminal(), entries)
+	return terminal.WriteList(stdout, console.Terminal(), entries)
 }

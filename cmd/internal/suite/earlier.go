@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // removeSummaries removes the files that this run replaces at its end. If it is killed before, they would show the
@@ -15,7 +16,7 @@ func (f Options) removeSummaries() error {
 		return nil
 	}
 	paths := []string{f.JUnit}
-	for _, name := range []string{reports.IndexFile, reports.JUnitFile, reports.MarkdownFile, reports.SARIFFile} {
+	for _, name := range []string{model.IndexFile, model.JUnitFile, model.MarkdownFile, reports.SARIFFile} {
 		paths = append(paths, filepath.Join(f.Out, name))
 	}
 	for _, path := range paths {

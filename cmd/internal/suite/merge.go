@@ -9,8 +9,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // Merge judges the shares of a load as one run. args are their directories, and perhaps a target file.
@@ -40,7 +40,7 @@ func Merge(ctx context.Context, stdout io.Writer, f Options, args []string) erro
 		for _, dir := range dirs {
 			shares = append(shares, filepath.Join(dir, name))
 		}
-		run, err := harness.Merge(ctx, harness.Options{Target: f.Target, Dir: filepath.Join(out.dir, name), Progress: out.progress(name)}, shares)
+		run, err := run.Merge(ctx, run.Options{Target: f.Target, Dir: filepath.Join(out.dir, name), Progress: out.progress(name)}, shares)
 		if err != nil {
 			return exitcode.With(verdict.ExitUsage, exitcode.ByCause(err))
 		}

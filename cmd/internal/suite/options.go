@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/target/zoo"
 )
@@ -34,8 +34,8 @@ type Options struct {
 	Out, JUnit, Metrics, Baseline string
 	Quiet, Verbose, JSON          bool
 
-	part    *verdict.Share   // what --shard says
-	skipped []reports.NotRun // scenarios that the target file does not support
+	part    *verdict.Share    // what --shard says
+	skipped []terminal.NotRun // scenarios that the target file does not support
 }
 
 // asksForBundled reports whether a flag chooses the bundled server over idemstorm.yaml.
@@ -101,9 +101,9 @@ func (f *Options) checkShared() error {
 			return errors.New("--shard: the workers of a queue get their shares from it; remove --shard or --queue")
 		}
 		f.part = &verdict.Share{Number: n, Of: total}
-		return harness.CheckShared(f.Target)
+		return run.CheckShared(f.Target)
 	}
 	loaded := f.Target // this process prepares the service, and the workers only send
 	loaded.Seed, loaded.Reset = target.Command{}, target.Reset{}
-	return harness.CheckShared(loaded)
+	return run.CheckShared(loaded)
 }

@@ -8,17 +8,20 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/html"
+	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/progress"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // output writes a command's results to a directory and to the terminal.
 type output struct {
 	stdout   io.Writer
 	flags    Options
-	terminal reports.Terminal
+	terminal terminal.Terminal
 	dir      string
 	show     *progress.Progress
 	events   *eventLines // nil without --json
@@ -37,7 +40,7 @@ func newOutput(stdout io.Writer, f Options) *output {
 }
 
 // progress returns what receives the progress of a run.
-func (o *output) progress(name string) harness.Progress {
+func (o *output) progress(name string) run.Progress {
 	if o.events != nil {
 		return progress.New(nil, progress.Options{Events: o.events.phase(name), Every: time.Second})
 	}
@@ -59,9 +62,9 @@ func (o *output) scenario(run verdict.Run) error {
 		return err
 	}
 	if o.flags.Verbose {
-		return reports.WriteTerminal(o.stdout, o.terminal, run)
+		return terminal.WriteTerminal(o.stdout, o.terminal, run)
 	}
-	return reports.WriteResult(o.stdout, o.terminal, run)
+	return terminal.WriteResult(o.stdout, o.terminal, run)
 }
 
 // finish writes the reports that cover all runs, and prints their location.
@@ -69,9 +72,9 @@ func (o *output) finish(runs []verdict.Run) error {
 	if len(runs) == 0 {
 		return nil
 	}
-	var entries []reports.Entry
+	var entries []html.Entry
 	for _, run := range runs {
-		entries = append(entries, reports.Entry{Dir: run.Scenario, Run: run})
+		entries = append(entries, html.Entry{Dir: run.Scenario, Run: run})
 	}
 	err := reports.SaveIndex(o.dir, entries)
 	var compared reports.Baseline
@@ -85,26 +88,26 @@ func (o *output) finish(runs []verdict.Run) error {
 	if o.flags.Metrics != "" {
 		err = errors.Join(err, reports.SaveMetrics(o.flags.Metrics, runs...))
 	}
-	err = errors.Join(err, console.ShowAlerts(reports.RunAlerts(runs...)))
+	err = errors.Join(err, console.ShowAlerts(model.RunAlerts(runs...)))
 	if o.flags.JSON || o.flags.Quiet {
 		return err
 	}
 	if o.flags.Verbose {
-		err = errors.Join(err, reports.WriteNotJudged(o.stdout, o.terminal, runs...))
+		err = errors.Join(err, terminal.WriteNotJudged(o.stdout, o.terminal, runs...))
 	} else {
-		err = errors.Join(err, reports.WriteSummary(o.stdout, o.terminal, runs...))
+		err = errors.Join(err, terminal.WriteSummary(o.stdout, o.terminal, runs...))
 	}
-	err = errors.Join(err, reports.WriteNotRun(o.stdout, o.terminal, o.flags.skipped))
+	err = errors.Join(err, terminal.WriteNotRun(o.stdout, o.terminal, o.flags.skipped))
 	if o.flags.Verbose && len(runs) > 1 {
 		fmt.Fprintln(o.stdout)
-		err = errors.Join(err, reports.WriteVerdictLines(o.stdout, o.terminal, runs...))
+		err = errors.Join(err, terminal.WriteVerdictLines(o.stdout, o.terminal, runs...))
 	}
 	if o.baseline != nil {
 		err = errors.Join(err, compared.WriteText(o.stdout, o.terminal))
 	}
-	report := filepath.Join(o.dir, reports.IndexFile)
+	report := filepath.Join(o.dir, model.IndexFile)
 	if len(runs) == 1 {
-		report = filepath.Join(o.dir, runs[0].Scenario, reports.HTMLFile)
+		report = filepath.Join(o.dir, runs[0].Scenario, model.HTMLFile)
 	}
 	fmt.Fprintf(o.stdout, "\nReport: %s\n", report)
 	return err

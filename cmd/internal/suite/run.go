@@ -14,12 +14,12 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/trials"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -80,7 +80,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error 
 	for _, c := range chosen {
 		names = append(names, c.Name)
 	}
-	out.events.write(reports.RunEvent{Event: reports.EventStart, Tool: harness.Version(), Scenarios: names, Seed: f.Seed})
+	out.events.write(reports.RunEvent{Event: reports.EventStart, Tool: run.Version(), Scenarios: names, Seed: f.Seed})
 	err = f.runScenarios(ctx, out, chosen)
 	out.events.end(out.dir, err)
 	return errors.Join(err, out.events.err)
@@ -121,7 +121,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			caps = caps.Share(f.part.Of)
 		}
 	}
-	var send harness.Send
+	var send run.Send
 	if f.Queue != "" {
 		if send, err = workers.Load(ctx, f.Queue, f.Target); err != nil {
 			return nil, exitcode.With(verdict.ExitUnreachable, err)
@@ -130,7 +130,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 	var runs []verdict.Run
 	for _, c := range chosen {
 		c.StopAtGate = c.StopAtGate || f.Gates.Stop
-		run, err := runWhole(ctx, postgres, out, harness.Options{
+		run, err := runWhole(ctx, postgres, out, run.Options{
 			Scenario: c.Scenario, Ref: c.ref, Target: f.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
 			Duration: f.Duration, Rate: f.Arrivals, Plan: f.Plan, Pace: f.Pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -25,7 +25,7 @@ func (f Options) addUnfinished(runs []verdict.Run, chosen []namedScenario, cause
 	all = append(all, runs...)
 	for _, c := range chosen[len(runs):] {
 		run := verdict.Run{
-			Schema: verdict.RunSchema, Tool: harness.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(),
+			Schema: verdict.RunSchema, Tool: run.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(),
 			Doubts: doubts, Verdict: verdict.Verdict{Scenario: c.Name, Doubts: doubts},
 		}
 		all = append(all, run)

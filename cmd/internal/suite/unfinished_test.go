@@ -8,8 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 func TestASuiteThatEndsEarlyReportsTheRestAsErrors(t *testing.T) {
@@ -17,7 +18,7 @@ func TestASuiteThatEndsEarlyReportsTheRestAsErrors(t *testing.T) {
 	chosen := make([]namedScenario, 3)
 	chosen[0].Name, chosen[1].Name, chosen[2].Name = "race", "storm", "crash"
 	passed := verdict.Run{Scenario: "race", Verdict: verdict.Verdict{
-		Scenario: "race", Findings: []verdict.Finding{{Invariant: "at-most-once", Status: verdict.Held}},
+		Scenario: "race", Findings: []verdict.Finding{{Invariant: "at-most-once", Status: result.Held}},
 	}}
 	runs, err := f.addUnfinished([]verdict.Run{passed}, chosen, errors.New("storm: the server did not start"))
 	if err = errors.Join(err, newOutput(io.Discard, f).finish(runs)); err != nil {
@@ -32,7 +33,7 @@ func TestASuiteThatEndsEarlyReportsTheRestAsErrors(t *testing.T) {
 			t.Errorf("junit.xml lacks %s:\n%s", want, junit)
 		}
 	}
-	again, err := harness.Judge(filepath.Join(f.Out, "crash"))
+	again, err := run.Judge(filepath.Join(f.Out, "crash"))
 	if err != nil || again.Verdict.Exit() != verdict.ExitInconclusive || again.Verdict.Partial {
 		t.Errorf("judged again: %+v, %v", again.Verdict, err)
 	}

@@ -14,9 +14,10 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/tempdir"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // Options are the flags of `target check`.
@@ -47,23 +48,23 @@ func Run(ctx context.Context, w io.Writer, f Options) (err error) {
 	dir, failed, broken := folder.Path, false, false
 	hasLateStore := func() bool { return len(f.Target.FoundStores()) > 0 }
 	checking, stop := context.WithCancel(ctx)
-	say := func(r harness.CheckNote) {
+	say := func(r preflight.CheckNote) {
 		if hasLateStore() { // the check was planned without it, so the note may be untrue
 			stop()
 			return
 		}
-		failed, broken = failed || r.Kind == harness.Fails, broken || r.Kind == harness.Broken
-		fmt.Fprintln(w, map[harness.CheckNoteKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Conflicts: "–", harness.Broken: "!"}[r.Kind], console.Printable(r.Text))
+		failed, broken = failed || r.Kind == preflight.Fails, broken || r.Kind == preflight.Broken
+		fmt.Fprintln(w, map[preflight.CheckNoteKind]string{preflight.Works: "✓", preflight.Fails: "✗", preflight.Unjudged: "–", preflight.Conflicts: "–", preflight.Broken: "!"}[r.Kind], console.Printable(r.Text))
 	}
 	console.Pulse.Enter("check")
-	proposals, err := harness.CheckAndPropose(checking, postgres, f.Target, dir, say)
+	proposals, err := preflight.CheckAndPropose(checking, postgres, f.Target, dir, say)
 	stop()
 	if hasLateStore() && ctx.Err() == nil {
 		if err := folder.Remove(); err != nil {
 			return err
 		}
 		if !f.Write {
-			fmt.Fprintf(w, "The target file lacks a store. To add it and go on: idemstorm target check %s --write\n", harness.Quote(f.File))
+			fmt.Fprintf(w, "The target file lacks a store. To add it and go on: idemstorm target check %s --write\n", run.Quote(f.File))
 			return exitcode.With(verdict.ExitInconclusive, exitcode.ErrShown)
 		}
 		if err := f.SaveStores(w); err != nil {
@@ -72,8 +73,8 @@ func Run(ctx context.Context, w io.Writer, f Options) (err error) {
 		return Run(ctx, w, f)
 	}
 	if err == nil && f.Locks && !failed {
-		var remark harness.CheckNote
-		if remark, err = harness.MeasureLockLifetime(ctx, postgres, f.Target, dir); err == nil {
+		var remark preflight.CheckNote
+		if remark, err = preflight.MeasureLockLifetime(ctx, postgres, f.Target, dir); err == nil {
 			say(remark)
 		}
 	}
@@ -93,16 +94,16 @@ func Run(ctx context.Context, w io.Writer, f Options) (err error) {
 		return exitcode.With(verdict.ExitInconclusive, cmp.Or(folder.Keep(), exitcode.ErrShown))
 	}
 	if len(proposals) > 0 && !f.Write {
-		fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", harness.Quote(f.File))
+		fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", run.Quote(f.File))
 	} else if len(proposals) > 0 {
-		if err := harness.Declare(f.File, proposals); err != nil {
+		if err := preflight.DeclareProposals(f.File, proposals); err != nil {
 			return exitcode.With(verdict.ExitUsage, errors.Join(err, folder.Remove()))
 		}
 		fmt.Fprintf(w, "Added the proposed lines to %s. They decide verdicts, so check that they are true.\n", f.File)
 	}
-	next := "idemstorm test " + harness.Quote(f.Target.PathArgument())
+	next := "idemstorm test " + run.Quote(f.Target.PathArgument())
 	if len(f.Target.LoadHosts()) > 0 {
-		next = "idemstorm run " + harness.Quote(f.Target.PathArgument())
+		next = "idemstorm run " + run.Quote(f.Target.PathArgument())
 	}
 	works := "The target file works."
 	if broken {

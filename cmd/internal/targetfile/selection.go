@@ -12,10 +12,11 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/specfile"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/target/orderserver"
 )
 
@@ -98,14 +99,14 @@ func (t *Selection) Load() (err error) {
 	for _, warning := range t.Target.Warnings() {
 		console.Warn(warning)
 	}
-	isInBlock := t.ShowsSetup && harness.GuidesSetup(t.Target) && t.Target.WantsSeal()
+	isInBlock := t.ShowsSetup && target.Has(t.Target, target.GuidedSetup) && t.Target.WantsSeal()
 	if !t.Named && !isInBlock {
 		t.Named = true
 		for _, process := range t.Target.Project().NotRun {
 			console.Warn("not checked: " + process)
 		}
 	}
-	unguarded, kept := harness.Exposure(t.Target)
+	unguarded, kept := unnamed.WhyUnguarded(t.Target), notRedirected(t.Target)
 	if unguarded != "" && !t.Warned {
 		t.Warned = true
 		console.Warn(Risk(unguarded))
@@ -130,4 +131,13 @@ func (t *Selection) OpenPostgres(ctx context.Context, dsn, binDir string) (*test
 func Risk(why string) string {
 	return "nothing can refuse a connection here, because " + why + ". If your service or its migration takes the address " +
 		"of a store from its code or a config file, or lets .env override the environment, the test changes your own data"
+}
+
+// notRedirected returns the variables with the URLs of the user's own stores that the test leaves as they are.
+func notRedirected(t target.Target) (kept []target.AddressVariable) {
+	others := t.OtherStores()
+	if len(others) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(others), unnamed.Redirector(t, drivers.All).Covers)
 }

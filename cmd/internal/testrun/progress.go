@@ -4,13 +4,13 @@ import (
 	"os"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
 // progressOf shows the phases of a stage. Without --verbose they all have one name, in the reader's words.
-func (f Options) progressOf(show *progress.Progress, stage string) harness.Progress {
+func (f Options) progressOf(show *progress.Progress, stage string) run.Progress {
 	if stage == "routes" { // its phases count different things
 		console.Pulse.Enter(stage)
 		if table, redraws := show.LineWriter(os.Stderr, true).(rowSetter); redraws {

@@ -23,12 +23,15 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
-	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/progress"
+	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
 // Run runs the stages on a prepared target, prints the verdict, and asks the open questions at a terminal.
@@ -44,7 +47,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	o := stages.Options{
 		Target: f.Target, File: f.File, Out: f.Out, Seed: seed.New(), Time: f.Budget, All: f.All, Only: f.Only, Skip: f.Skip,
 		BinDir: f.BinDir, Parallel: f.Parallel, Thorough: f.Thorough, Strict: f.Strict, Export: f.Export,
-		Progress: func(stage string) harness.Progress {
+		Progress: func(stage string) run.Progress {
 			return f.progressOf(show, stage)
 		},
 		Tell: func(line string) {
@@ -58,8 +61,8 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	if f.Verbose {
 		summarize = reports.Combined.WriteSummary
 		o.Ended = func(sofar reports.Combined) error { return sofar.WriteLastStage(lines, console.Terminal()) }
-		o.Asked = func(questions []verdict.Question) {
-			_ = reports.WriteQuestions(lines, console.Terminal(), questions) // the summary repeats them, and reports an error
+		o.Asked = func(questions []result.Question) {
+			_ = terminal.WriteQuestions(lines, console.Terminal(), questions) // the summary repeats them, and reports an error
 		}
 	}
 	o.Routes, o.Describe = f.Routes, func(method, path string, header http.Header, body []byte) (string, error) {
@@ -71,7 +74,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	p := prompt.New(stdout, f.File)
 	if prompt.HasUser() {
 		o.Confirm, o.Password = p.Confirms, p.Password
-		o.Answer = func(ctx context.Context, questions []verdict.Question) (target.Target, error) {
+		o.Answer = func(ctx context.Context, questions []result.Question) (target.Target, error) {
 			if err := cmp.Or(p.ReviewDuringTest(ctx, questions), f.loadLocal()); err != nil {
 				return f.Target, exitcode.With(verdict.ExitUsage, err)
 			}
@@ -104,7 +107,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	if err := errors.Join(exitcode.WithHelp(exitcode.ByCause(err)), console.ShowAlerts(result.Alerts())); err != nil {
 		return err
 	}
-	if err := summarize(result, stdout, console.Terminal(), filepath.Join(f.Out, reports.HTMLFile)); err != nil {
+	if err := summarize(result, stdout, console.Terminal(), filepath.Join(f.Out, model.HTMLFile)); err != nil {
 		return err
 	}
 	interrupt.InterimDir.Store(nil)

@@ -14,14 +14,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/store/server/redis"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/store/server/redis"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // Options say what is measured and on what. All but Program, DSN, BinDir, LeastKeys, Progress and Environment must be set.

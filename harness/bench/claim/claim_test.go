@@ -14,7 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }

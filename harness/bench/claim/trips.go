@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/wire"
+	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 const (

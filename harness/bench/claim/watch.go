@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 // watch reads the counters of the database and of the server's pools before and after the race, and samples lock waits during it. The load generator

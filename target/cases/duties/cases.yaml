@@ -205,8 +205,8 @@ cases:
         exit: 5
         says: "once: [POST /v1/payment_intents at api.stripe.com]"
 
-  # From here on, the suite keeps only what needs a real server or a job library. The tests of harness/internal/probe/compete
-  # and harness/internal/quick guard the rules of the other cases.
+  # From here on, the suite keeps only what needs a real server or a job library. The tests of harness/probe/compete
+  # and harness/tests/quick guard the rules of the other cases.
   - name: copies
     sets: rules
     env: {BROKEN: ""}

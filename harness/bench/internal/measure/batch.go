@@ -10,11 +10,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // slot is one arrival in a batch: a request, or several at one instant.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/bench/internal/trace"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 )
 
 // progress is how far a second request came while a first one was held.

@@ -12,18 +12,18 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/redact"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/bench/internal/trace"
-	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
-	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
 
 // instance is the service of a target file in one testbed.

@@ -13,12 +13,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // Options say what is measured. Targets, Dir, Time and Duplicates must be set.

@@ -9,15 +9,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 )
 
 // checkWithin bounds the check after a stage.
@@ -32,7 +32,7 @@ func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 	controls.New(in.ops).Learn(ctx, controls.WithClient(in.client))
 	in.observer.Update(func(f *effect.Facts) { f.Doubled = in.client.Doubled })
 	if judged := invariant.JudgeEffects(in.observer.Model().Controls()); len(judged.Violated) > 0 {
-		in.tally.raise(verdict.Violated, judged.Violated[0].Sentence)
+		in.tally.raise(result.Violated, judged.Violated[0].Sentence)
 	}
 	if in.observer.FindWitness() != "" {
 		in.client.Captured = in.observer.Executions
@@ -42,10 +42,10 @@ func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 }
 
 // severity orders the results of checks.
-var severity = map[verdict.Status]int{verdict.Held: 1, verdict.Inconclusive: 2, verdict.Violated: 3}
+var severity = map[result.Status]int{result.Held: 1, result.Inconclusive: 2, result.Violated: 3}
 
 // raise keeps the worst result, and the first reason for it.
-func (l *tally) raise(status verdict.Status, why string) {
+func (l *tally) raise(status result.Status, why string) {
 	if severity[status] > severity[l.once.Status] {
 		l.once.Status, l.once.Why = status, why
 	}
@@ -66,7 +66,7 @@ func (b *benchmark) check(ctx context.Context) (took time.Duration, violated boo
 			all.once.By = schedule.AddNew(all.once.By, once.By...)
 			all.once.NotChecked = schedule.AddNew(all.once.NotChecked, once.NotChecked...)
 		}
-		s.Once, violated = all.once, violated || all.once.Status == verdict.Violated
+		s.Once, violated = all.once, violated || all.once.Status == result.Violated
 	}
 	return time.Since(began), violated
 }
@@ -86,11 +86,11 @@ func (in *instance) check(ctx context.Context) {
 	}})
 	open := in.checkTotals(ended.Window, ops, repeats)
 	if !byKey && len(open) > 0 {
-		l.raise(verdict.Inconclusive, "the target file has no evidence, and this was not compared: "+strings.Join(open, "; "))
+		l.raise(result.Inconclusive, "the target file has no evidence, and this was not compared: "+strings.Join(open, "; "))
 	} else {
 		l.once.NotChecked = schedule.AddNew(l.once.NotChecked, open...)
 	}
-	l.raise(verdict.Held, "")
+	l.raise(result.Held, "")
 }
 
 // checkSources reads all evidence, and reports whether any of it shows keys.
@@ -127,14 +127,14 @@ func (in *instance) checkKeys(ctx context.Context, source string, rows int) {
 	}))
 	switch {
 	case err != nil:
-		l.raise(verdict.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))
+		l.raise(result.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))
 	case len(twice) > 0:
 		executions := (counts[twice[0]] + rows - 1) / rows
-		l.raise(verdict.Violated, fmt.Sprintf("Key %s was executed %d times; keys with a second execution: %d", twice[0], executions, len(twice)))
+		l.raise(result.Violated, fmt.Sprintf("Key %s was executed %d times; keys with a second execution: %d", twice[0], executions, len(twice)))
 	case missing == 0:
 		l.once.By = schedule.AddNew(l.once.By, "the executions of each key ("+name+")")
 	default:
-		l.raise(verdict.Inconclusive, fmt.Sprintf("%d keys were answered with success, and have no execution (%s)", missing, name))
+		l.raise(result.Inconclusive, fmt.Sprintf("%d keys were answered with success, and have no execution (%s)", missing, name))
 	}
 }
 
@@ -176,7 +176,7 @@ func (in *instance) checkTotals(window effect.Window, ops effect.Operations, rep
 			open = append(open, d.Place.String()+", which first requests alone change irregularly")
 		case slices.Contains(l.irregular, d.Place):
 		case d.More && (d.Class != effect.Ambiguous || d.Usual && !d.Steady):
-			l.raise(verdict.Inconclusive, fmt.Sprintf(
+			l.raise(result.Inconclusive, fmt.Sprintf(
 				"%s changed by more than one execution for each key explains (expected: %s; seen: %s). Run idemstorm test, which can confirm it",
 				d.Place, d.Expected, d.Seen))
 		default:

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // tally knows which requests an instance has had, and what the checks of their executions have found.

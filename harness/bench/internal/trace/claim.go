@@ -3,7 +3,7 @@ package trace
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 )
 
 // nearlyAll reports whether a count is nine tenths of the requests. The others may have opened a connection, or refreshed a cache.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
 )
 
 // Pattern is the steps that requests of one kind have in common.

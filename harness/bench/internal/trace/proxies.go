@@ -7,11 +7,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/step"
-	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	"github.com/idemstorm/idemstorm/harness/store"
+	"github.com/idemstorm/idemstorm/harness/store/step"
+	"github.com/idemstorm/idemstorm/harness/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 // Record begins to record what the server processes of a testbed send. It leaves out their companions.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
-	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
+	redisstore "github.com/idemstorm/idemstorm/harness/store/redis"
+	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
 )
 
 const ms = time.Millisecond

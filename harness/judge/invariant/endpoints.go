@@ -1,0 +1,61 @@
+package invariant
+
+import (
+	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+)
+
+// endpoints sums a run up by what was asked. The zero value is empty and ready.
+type endpoints struct {
+	list  []verdict.Endpoint
+	named map[string]int32 // places in list, by route, or by method and path where the contract has none
+	ofOp  keyIndex
+}
+
+// add finds the endpoint of an operation. A route of the contract is one endpoint, whatever ids are in the path.
+func (e *endpoints) add(c contract.Contract, o *history.Operation) {
+	if e.named == nil {
+		e.named = map[string]int32{}
+	}
+	place, known := e.named[o.Route]
+	if !known {
+		id := o.Method + " " + o.Path
+		name := id
+		if route, stated := c.Route(o.Route); stated {
+			id, name = o.Route, route.Scope()
+		}
+		if place, known = e.named[id]; !known {
+			place = int32(len(e.list))
+			e.named[id] = place
+			e.list = append(e.list, verdict.Endpoint{Route: o.Route, Endpoint: name, Ended: map[string]int64{}})
+		}
+	}
+	e.ofOp.put(o.ID, place)
+}
+
+// begin counts an operation for its endpoint.
+func (e *endpoints) begin(op int64) {
+	if place := e.ofOp.of(op); place >= 0 {
+		e.list[place].Operations++
+	}
+}
+
+// table counts the attempts. Only answered attempts say how fast the server is.
+func (e *endpoints) table(marks *marks, names *outcomeNames) []verdict.Endpoint {
+	for m := range marks.all() {
+		if m.endpoint < 0 { // of an operation that was not planned
+			continue
+		}
+		row := &e.list[m.endpoint]
+		row.Attempts++
+		row.Ended[(*names)[m.ended]]++
+	}
+	took := marks.group(len(e.list), func(m mark) (int, int64, bool) { return int(m.endpoint), m.took, m.endpoint >= 0 && m.status != 0 })
+	for i := range e.list {
+		row := &e.list[i]
+		row.P50, row.P99, row.Max = stats.Exact(took[i])
+	}
+	return e.list
+}

@@ -1,0 +1,30 @@
+package exploration_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+func TestInvalidOptionsAreRefused(t *testing.T) {
+	t.Parallel()
+	if err := (exploration.CrashOptions{Faults: []string{"nothing"}}).Validate(); err == nil {
+		t.Error("an unknown fault was accepted")
+	}
+	data, err := os.ReadFile("../../../target/orderserver/target.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	orderServer, err := target.Embedded("target.yaml", data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, o := range []exploration.ExploreOptions{{Case: "nothing"}, {Endpoint: "nowhere"}, {Requests: 9}, {Isolation: "some"}} {
+		o.Target = orderServer
+		if err := o.Validate(); err == nil {
+			t.Errorf("%+v was accepted", o)
+		}
+	}
+}

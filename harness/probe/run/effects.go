@@ -1,0 +1,145 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/journal"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/store"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
+)
+
+// fileEffects holds what the controls and the traffic have changed.
+const fileEffects = "effects.json.gz"
+
+// runControls begins to capture changes, and finds out what single requests do.
+func (r *run) runControls(ctx context.Context) error {
+	r.openObserver(ctx)
+	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
+	r.Target = r.ops.Waits().Complete(r.Target) // for the testbed of a serial control
+	if r.lender.Known.Check != nil {            // a stage with a testbed of its own must not ask what the check has settled
+		r.controls.Experiment(ctx, r.client)
+	}
+	return r.readControls(ctx)
+}
+
+// judgesKeyless reports whether the scenario needs controls without a key.
+func (o Options) judgesKeyless() bool {
+	claimed := o.Scenario.Invariants
+	return len(claimed) == 0 || slices.Contains(claimed, contract.KeyMissing.Invariant())
+}
+
+// readControls notes what the controls show.
+func (r *run) readControls(ctx context.Context) (err error) {
+	if err := r.observer.CheckReached(); err != nil {
+		return err
+	}
+	r.observer.Update(func(f *effect.Facts) { f.Doubled = r.client.Doubled })
+	model := r.observer.Model()
+	r.live.Keyless = model.SharedKeylessAnswer()
+	if does := model.OneRequest(); len(does) > 0 {
+		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "one " + r.Target.Words().Request, Value: strings.Join(does, ", ")})
+	}
+	if r.observer.FindWitness() != "" {
+		r.client.Captured = r.observer.Executions
+	}
+	if e := r.Target.Evidence; e.Metrics != "" && e.By == target.ByOperation && !r.Target.Running() {
+		if r.counted, err = evidence.Counters(ctx, r.metricsURLs()); err != nil {
+			return fmt.Errorf("read the servers' counters: %w", err)
+		}
+	}
+	return ctx.Err()
+}
+
+func (r *run) openObserver(ctx context.Context) {
+	lost := slices.DeleteFunc(r.bed.Attached().All(), func(n *store.Named) bool {
+		return !slices.Contains(r.losing, fault.Target(n.Driver.Part))
+	})
+	r.observer = r.ops.Observe(ctx, r.started, lost...)
+	r.controls = controls.New(r.ops)
+	for _, n := range lost {
+		r.observer.NotChecked("changes in " + n.Driver.Title + ", because the scenario makes it lose data")
+	}
+}
+
+// dropControls removes the rows and counts of the controls from evidence that names operations, since they belong to none.
+func (r *run) dropControls(set *evidence.Set) {
+	for name, before := range r.counted {
+		if _, known := set.Counters[name]; known {
+			set.Counters[name] -= before
+		}
+	}
+	control := r.client.Asked
+	set.Orders = slices.DeleteFunc(set.Orders, func(o evidence.Order) bool { return control(o.Key) })
+	set.Audits = slices.DeleteFunc(set.Audits, func(a evidence.Audit) bool { return control(a.Key) })
+	set.Replays = slices.DeleteFunc(set.Replays, func(a evidence.Audit) bool { return control(a.Key) })
+	set.Records = slices.DeleteFunc(set.Records, func(k evidence.Record) bool { return control(k.Key) })
+	set.Charges = slices.DeleteFunc(set.Charges, func(c evidence.Charge) bool { return control(c.Key) })
+}
+
+// afterTraffic is a fresh operation at the first server. The run may have stopped all processes. A full quota outlasts
+// their restart, unlike the damage that a fault has done to a worker.
+func (r *run) afterTraffic(restarts bool) operation.Operation {
+	return controls.Fresh(func(ctx context.Context, kind effect.Kind, _ int) (controls.Request, error) {
+		k := r.ops.Keeper()
+		start := k.Start
+		if restarts {
+			start = k.Replace
+		}
+		for _, n := range append([]int{1}, k.Companions()...) {
+			if err := start(ctx, n); err != nil {
+				return controls.Request{}, err
+			}
+		}
+		return controls.WithClient(r.client)(ctx, kind, 0)
+	}, 0)
+}
+
+// isConvicted reports whether the saved evidence shows a lost or a repeated execution.
+func isConvicted(v verdict.Verdict) bool {
+	return slices.ContainsFunc(v.Findings, func(f verdict.Finding) bool {
+		return f.Status == result.Violated && (f.Invariant == "at-most-once" || f.Invariant == "acked-durable")
+	})
+}
+
+func saveEffects(dir string, facts effect.Facts) error {
+	w, err := journal.Create(filepath.Join(dir, fileEffects))
+	if err != nil {
+		return err
+	}
+	w.Add(facts)
+	return w.Close()
+}
+
+func loadEffects(dir string) (facts effect.Facts, err error) {
+	err = journal.Read(filepath.Join(dir, fileEffects), func(f effect.Facts) { facts = f })
+	return facts, err
+}
+
+// compareEffects compares the effects in a run directory. Runs of version 1 have no such file: their evidence holds the
+// results of their comparisons.
+func compareEffects(dir string, run verdict.Run, declare func(*effect.Declared)) effect.Comparison {
+	_, written := run.Digests[fileEffects]
+	facts, err := loadEffects(dir)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && !written:
+		return effect.Comparison{}
+	case err != nil:
+		return effect.Comparison{Missing: []string{"the captured changes could not be read: " + err.Error()}}
+	}
+	declare(&facts.Declared)
+	return effect.Classify(facts).CompareRun()
+}

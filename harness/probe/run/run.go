@@ -1,0 +1,146 @@
+// Package run has the stages of a run. Run lists them. They pass typed facts to one another.
+package run
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/base/linger"
+	"github.com/idemstorm/idemstorm/harness/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
+)
+
+// Run runs a scenario and judges it. Each stage saves its facts in o.Dir, and the verdict follows from these files alone; the caller saves the
+// verdict. If ctx ends early, the run is judged by the facts that exist, and the verdict says that the run was interrupted. An error means that there
+// is nothing to judge.
+func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Run, error) {
+	judged, _, err := On(ctx, Lender{Pool: pool.One(postgres)}, o)
+	return judged, err
+}
+
+// On is Run on a testbed of a pool. struck says that the faults of earlier probes had struck it.
+func On(ctx context.Context, lender Lender, o Options) (judged verdict.Run, struck bool, err error) {
+	o.lender = &lender
+	if o, err = o.prepare(); err != nil {
+		return judged, false, err
+	}
+	judged, err = o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx) })
+	if r := lender.run; r != nil && r.shared {
+		struck, err = r.lease.Struck, errors.Join(err, r.giveBack(ctx, judged, err))
+	}
+	return judged, struck, err
+}
+
+// record goes through the stages, and returns what the judge needs beside their files.
+func (o Options) record(ctx context.Context) (verdict.Run, error) {
+	if err := o.saveInputs(); err != nil {
+		return verdict.Run{}, err
+	}
+	r, err := o.start(ctx)
+	o.lender.run = r
+	if i := slices.IndexFunc(unavailable, func(reason error) bool { return errors.Is(err, reason) }); i >= 0 && o.Among {
+		return notRun(o, unavailable[i])
+	}
+	if err != nil {
+		return verdict.Run{}, err
+	}
+	stages := []func(context.Context) error{
+		r.planForGates, // adds requests if the scenario has too few for a percentile
+		r.setUp,        // sends the requests that log in, or create what the operations need
+		r.buildPlan,    // fixes every operation before the first one is sent
+		r.readBefore,   // environment, balances, and what the servers hold
+		r.beginTraffic, // what changes from here on belongs to the traffic
+		r.storm,        // sends the operations while the faults strike
+	}
+	if r.Share == nil {
+		stages = append(stages, r.finalStages()...)
+	}
+	if err = r.calibrate(ctx); err == nil {
+		err = r.runStages(ctx, stages)
+	}
+	if errors.Is(err, linger.ErrOverdue) && r.Share == nil && !r.facts.Started.IsZero() {
+		err, r.facts.Doubts = nil, append(r.facts.Doubts, linger.ErrOverdue.Error()) // the answers can still be judged
+	}
+	if err = errors.Join(r.lease.Moved(err), r.lease.SaveLogs()); !r.shared { // for a shared one, the verdict decides
+		err = errors.Join(err, r.giveBack(ctx, verdict.Run{}, err))
+	}
+	if err != nil {
+		return verdict.Run{}, err
+	}
+	if r.Share != nil {
+		return r.saveShare()
+	}
+	return r.facts, nil
+}
+
+func (r *run) runStages(ctx context.Context, stages []func(context.Context) error) error {
+	for _, stage := range stages {
+		if err := service.WithLastWords(ctx, r.bed, stage(ctx)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// calibrate sends single requests, and fits the scenario to them.
+func (r *run) calibrate(ctx context.Context) error {
+	if r.shared {
+		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.takeCalibration})
+	}
+	r.Progress.Phase("controls", 0)
+	defer r.Progress.Done()
+	fit, err := r.measurePace(ctx)
+	if err != nil {
+		return err
+	}
+	return r.runStages(ctx, []func(context.Context) error{
+		r.checkAlways,        // the team's own queries return no row yet
+		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
+		r.learnAnswers,       // what a success looks like
+		r.runControls,        // what a fresh, a repeated and a refused request change
+		fit,                  // keys, clients and times for this pace
+	})
+}
+
+// finalStages are the stages after the traffic. Merge does them once for all shares.
+func (r *run) finalStages() []func(context.Context) error {
+	return []func(context.Context) error{
+		r.checkRestarts, // after an interruption
+		r.awaitEffects,  // of queues, whose workers act after the answer
+		r.readAfter,     // what only running servers can tell
+		r.saveEvidence,  // stops the servers and reads the evidence
+	}
+}
+
+// start starts the testbed: the database, the server processes, and what the faults need.
+func (o Options) start(ctx context.Context) (*run, error) {
+	o.Progress.Phase("start", 0)
+	defer o.Progress.Done()
+	started := time.Now()
+	s, err := o.lender.Pool.Serve(ctx, o.traffic())
+	if err != nil {
+		return nil, err
+	}
+	r := o.newRun(s.Operations, s.Client)
+	r.lease, r.shared, r.observer, r.controls, r.started = s, s.Shared, s.Observer, s.Controls, started
+	if r.shared && len(o.Scenario.Faults) > 0 {
+		s.ShortenTransactions(ctx)
+	}
+	r.losing = fault.LoseData(o.Scenario.Faults)
+	salt := r.Salt
+	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {
+		_, _ = rand.Read(salt[:]) // the service may know every key that this seed has made before; never fails
+	}
+	r.input = workload.Input{
+		Spec: r.Scenario.Workload, Seed: r.Seed, Contract: r.contract, Accounts: r.bed.Accounts.Users, Target: r.Target, Salt: salt,
+	}
+	return r, nil
+}

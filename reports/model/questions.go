@@ -1,0 +1,154 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/reports/wording"
+)
+
+// QuestionGroup is the questions about one event, or those with a recommendation about one table, prefix of keys or
+// host. Any other question stands alone.
+type QuestionGroup struct {
+	combined.Question // the first one, or the question about the whole event
+	Others            []combined.Question
+	Changes           []string // of an event with several places: what was seen at each
+	Places            []string // of an event
+}
+
+func ByOwner(all []combined.Question) (groups []QuestionGroup) {
+	at := map[string]int{}
+	for n, q := range all {
+		isOther := func(other combined.Question) bool { return !sameEvent(q, other) }
+		if !isOther(q) {
+			if slices.IndexFunc(all, func(other combined.Question) bool { return sameEvent(q, other) }) == n {
+				groups = append(groups, joinEvent(slices.DeleteFunc(slices.Clone(all), isOther)))
+			}
+			continue
+		}
+		if i, known := at[q.Owner]; known && Recommends(q) {
+			groups[i].Others = append(groups[i].Others, q)
+			continue
+		}
+		if q.Owner != "" && Recommends(q) {
+			at[q.Owner] = len(groups)
+		}
+		groups = append(groups, QuestionGroup{Question: q})
+	}
+	return groups
+}
+
+// Subject names what the group asks about.
+func (g QuestionGroup) Subject() string {
+	return cmp.Or(StageNames(g.Places), g.Owner, g.Place)
+}
+
+func Recommends(q combined.Question) bool {
+	return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return f.Recommended })
+}
+
+// Recommended joins the recommendations of the group into one line for each list.
+func (g QuestionGroup) Recommended() (joined []result.Fix) {
+	var seen []string
+	for _, q := range append([]combined.Question{g.Question}, g.Others...) {
+		for _, f := range q.Fixes {
+			if f.Recommended && !slices.Contains(seen, f.Line()) {
+				joined, seen = addToList(joined, f), append(seen, f.Line())
+			}
+		}
+	}
+	return joined
+}
+
+// Alternatives are the answers to the first question that are not recommended.
+func (g QuestionGroup) Alternatives() []result.Fix {
+	return slices.DeleteFunc(slices.Clone(g.Fixes), func(f result.Fix) bool { return f.Recommended })
+}
+
+// More counts the other questions of the group; "" if there are none.
+func (g QuestionGroup) More() string {
+	if len(g.Others) == 0 {
+		return ""
+	}
+	return wording.CountOf(len(g.Others), "more question", "more questions") + " about " + g.Owner
+}
+
+// StageNames names the first stages of a list.
+func StageNames(stages []string) string {
+	if more := len(stages) - mostUnjudged; more > 1 {
+		return fmt.Sprintf("%s and %d more", strings.Join(stages[:mostUnjudged], ", "), more)
+	}
+	return strings.Join(stages, ", ")
+}
+
+// Review is the open questions by their owners.
+func (v Test) Review() []QuestionGroup { return ByOwner(v.Questions) }
+
+// nextStep is the command that ends a review, and what it is for.
+type nextStep struct{ Purpose, Command string }
+
+// NextStep is nil if no answer can give the test another verdict.
+func (v Test) NextStep() *nextStep {
+	if v.Exit != verdict.ExitInconclusive {
+		return nil
+	}
+	anyQuestion := func(is func(combined.Question) bool) bool { return slices.ContainsFunc(v.Questions, is) }
+	decidable := func(q combined.Question) bool {
+		return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return f.Recommended && f.Declares() })
+	}
+	needsChoice := anyQuestion(func(q combined.Question) bool { return len(q.Fixes) > 0 && !Recommends(q) })
+	test, accept := "idemstorm test "+wording.ShellWord(v.Target), "idemstorm check --accept "+wording.ShellWord(v.dir)
+	switch {
+	case v.Rejudged && anyQuestion(Recommends) && !anyQuestion(decidable):
+		return &nextStep{"With the recommended lines in the target file, test again", test}
+	case anyQuestion(Recommends) && needsChoice:
+		return &nextStep{"Answer the other questions in the target file. Then accept the recommended lines", accept}
+	case anyQuestion(Recommends):
+		return &nextStep{"To accept the recommended lines", accept}
+	case needsChoice && len(v.NotRun) == 0 && !anyQuestion(mayNeedNewTest):
+		return &nextStep{"After you have answered in the target file", "idemstorm check " + wording.ShellWord(v.dir)}
+	case needsChoice:
+		return &nextStep{"After you have answered in the target file", test}
+	case len(v.Pending) > 0:
+		return &nextStep{"To test with your answers", test}
+	}
+	return nil
+}
+
+// subjectOf words a place for people: MAIL /any-subject at SMTP becomes the mail "Welcome".
+func (v Test) subjectOf(place string) string {
+	for _, e := range v.Ledger {
+		if rest, found := strings.CutPrefix(place, e.Place); found && e.Title != "" {
+			return "the " + e.Title + rest
+		}
+	}
+	return place
+}
+
+// mayNeedNewTest reports whether a question offers an answer with which saved facts cannot be judged.
+func mayNeedNewTest(q combined.Question) bool {
+	return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return !f.Declares() })
+}
+
+// String is one line; "" for nil.
+func (n *nextStep) String() string {
+	if n == nil {
+		return ""
+	}
+	return n.Purpose + ": " + n.Command
+}
+
+// isCutShort reports whether a question only says that the test ended before a stage did.
+func isCutShort(q combined.Question) bool {
+	return q.Kind == result.NotRun || q.Kind == result.Interrupted || q.Kind == result.TimeOver
+}
+
+// asksUser is false if a question only says why a check could not finish.
+func asksUser(q combined.Question) bool {
+	return len(q.Fixes) > 0 || q.Kind != result.Unfinished && q.Kind != result.Disturbed
+}

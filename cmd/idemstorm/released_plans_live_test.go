@@ -12,7 +12,7 @@ import (
 
 func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, dir string) {
+	eachReleaseSince(t, firstWithTodaysPlans, func(t *testing.T, dir string) {
 		before, err := verdict.Load(filepath.Join(dir, "failed"))
 		if err != nil {
 			t.Fatal(err)
@@ -26,10 +26,10 @@ func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
 	})
 }
 
-func TestReleasedPlansNeedNoRequestsForLaterChecks(t *testing.T) {
+func TestThePlanOfAnOlderPlannerIsRefused(t *testing.T) {
 	t.Parallel()
 	out, exit := besideReleased(t, "9764182", strings.Fields("run answers --seed 7 --target mended.yaml --plan ad30cfe62aaa")...)
-	if exit != verdict.ExitHeld {
+	if exit != verdict.ExitUsage || !strings.Contains(out, "the plan has changed since") {
 		t.Errorf("exit code %d: %s", exit, out)
 	}
 }

@@ -52,7 +52,6 @@ type builder struct {
 	accounts  []target.Account
 	rnd       *rand.Rand // seeded by the phase too, so that one phase does not change the numbers of another
 	endpoints []weighted
-	release   int // see Input
 
 	id, group int64
 	user      int64  // sends the next requests; 0 draws one for each
@@ -71,15 +70,12 @@ type weighted struct {
 func (p *Plan) builder(i int) *builder {
 	ph := p.phases[i]
 	// Another version in the text changes all plans.
-	version := "idemstorm plan 2 "
-	if p.in.release == 1 {
-		version = "idemstorm plan 1 "
-	}
+	const version = "idemstorm plan 2 "
 	seed := binary.BigEndian.AppendUint64([]byte(version), p.in.Seed)
 	seed = binary.BigEndian.AppendUint64(seed, uint64(i))
 	return &builder{
 		phasePlan: ph, contract: p.in.Contract, target: &p.in.Target, salt: p.in.Salt, saved: p.in.Saved, needs: p.in.needs, accounts: p.in.Accounts, id: ph.first, group: ph.group,
-		rnd: rand.New(rand.NewChaCha8(sha256.Sum256(append(seed, ph.Name...)))), release: p.in.release,
+		rnd: rand.New(rand.NewChaCha8(sha256.Sum256(append(seed, ph.Name...)))),
 		earlier: func(yield func(history.Operation) bool) {
 			for n := range p.phases {
 				if p.phases[n].Name == ph.Of {
@@ -156,17 +152,11 @@ func (b *builder) fresh(refused bool) history.Operation {
 	if refused && slices.ContainsFunc(b.endpoints, func(w weighted) bool { return w.Has(target.Refused) }) {
 		kind = target.Refused
 	}
-	if b.release == 1 {
-		return firstRelease{b}.fresh(kind)
-	}
 	return b.request(b.choose(kind), kind)
 }
 
 // request makes an operation of an endpoint under a new key.
 func (b *builder) request(e *target.Endpoint, kind target.Kind) history.Operation {
-	if b.release == 1 {
-		return firstRelease{b}.request(e, kind)
-	}
 	key := b.key()
 	o := b.withoutKey(e, kind, key)
 	o.Keys, o.Key = []string{b.target.Key.HeaderValue(key)}, key

@@ -20,7 +20,6 @@ type Input struct {
 	Salt     target.KeyBytes // changes all keys, for a service that has seen those of the seed before; zero changes nothing
 	Saved    target.Saved    // by setup requests, for all that KeysWithUser returns
 
-	release int                 // whose plan is wanted, from 1; 0 is today's
 	needs   func(target.Sender) // is called for each request that is rendered; may be nil
 }
 

@@ -17,10 +17,6 @@ var situationsShape = Shape{
 	Name: "situations",
 	Does: "each situation of a target's contract by itself, under keys of its own",
 	build: func(b *builder) {
-		if b.release == 1 {
-			firstRelease{b}.situations()
-			return
-		}
 		client := 0
 		for _, s := range contract.Situations {
 			_, unstated := b.contract.Unstated[s.Invariant()]
@@ -80,7 +76,7 @@ var probes = map[contract.Situation]func(b *builder, client int){
 		if b.contract.Promise(contract.OtherUser).Does == contract.Executes {
 			same := other
 			other = b.withNewValues(other) // the first user may have taken the last of something, such as a seat
-			if differs := same.Path != other.Path || !bytes.Equal(same.Body, other.Body); differs && b.release == 0 {
+			if same.Path != other.Path || !bytes.Equal(same.Body, other.Body) {
 				b.sameFromOtherUser(client)
 			}
 		}

@@ -43,9 +43,6 @@ var stringValue = regexp.MustCompile(`(:\s*")([A-Za-z])`)
 
 // variants are other spellings of o's request, and other requests; the first is another request. It may add a member to o's own body.
 func (b *builder) variants(o *history.Operation) (out []history.Operation) {
-	if b.release == 1 {
-		return firstRelease{b}.variants(o)
-	}
 	e, _ := b.target.Endpoint(o.Route)
 	body := string(o.Body)
 	object := strings.HasPrefix(body, "{") && strings.HasSuffix(strings.TrimSpace(body), "}")
@@ -131,12 +128,7 @@ func (b *builder) scopeVariants(o history.Operation, original int64) {
 		if w.Name() == o.Route || w.UsesPosition() {
 			continue
 		}
-		var v history.Operation
-		if b.release == 1 {
-			v = firstRelease{b}.unkeyed(w.Endpoint)
-		} else {
-			v = b.withoutKey(w.Endpoint, target.Usual, o.Key)
-		}
+		v := b.withoutKey(w.Endpoint, target.Usual, o.Key)
 		v.Keys, v.Key, v.Client, v.After = o.Keys, o.Key, o.Client, original
 		v = b.as(o.User, v)
 		v.Spelling = "scope: another route"

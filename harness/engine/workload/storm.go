@@ -66,9 +66,6 @@ var stormShape = Shape{
 
 // keyless makes an operation without a key. It is never retried, because the server could execute it twice.
 func (b *builder) keyless() history.Operation {
-	if b.release == 1 {
-		return firstRelease{b}.keyless()
-	}
 	e := b.choose()
 	for _, w := range b.endpoints {
 		if !w.UsesPosition() {

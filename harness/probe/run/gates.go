@@ -4,10 +4,8 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/base/stats"
-	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -60,19 +58,10 @@ func (o Options) gateFlags() (flags []string) {
 // follow events need the first phase for themselves.
 func (r *run) planForGates(context.Context) error {
 	phases := leadIns(r.Scenario, &r.Target, r.pace)
-	if len(phases) == 0 || r.onEvents || r.repeatsPlanWithoutLeadIn() {
+	if len(phases) == 0 || r.onEvents {
 		return nil
 	}
 	r.Scenario.Workload.Phases = slices.Concat(phases, r.Scenario.Workload.Phases)
 	r.input.Spec = r.Scenario.Workload
 	return r.saveScenario()
-}
-
-// repeatsPlanWithoutLeadIn reports whether the run repeats one of a release that added no phases.
-func (r *run) repeatsPlanWithoutLeadIn() bool {
-	if r.Plan == "" {
-		return false
-	}
-	plan, err := workload.BuildAgain(r.input, r.Plan)
-	return err == nil && strings.HasPrefix(plan.Digest(), r.Plan)
 }

@@ -23,7 +23,7 @@ import (
 
 // buildPlan makes the plan and saves it. It refuses keys that a running service has executed before: their old executions would be counted again.
 func (r *run) buildPlan(ctx context.Context) (err error) {
-	if r.whole, err = workload.BuildAgain(r.input, r.Plan); err != nil {
+	if r.whole, err = workload.Build(r.input); err != nil {
 		return err
 	}
 	r.plan = r.whole
@@ -33,12 +33,6 @@ func (r *run) buildPlan(ctx context.Context) (err error) {
 	digest := r.whole.Digest()
 	if !strings.HasPrefix(digest, r.Plan) {
 		return fmt.Errorf("%w: seed %d gives plan %.12s, not %s", ErrOtherPlan, r.Seed, digest, r.Plan)
-	}
-	if slices.ContainsFunc(r.Scenario.Invariants, r.whole.Predates) { // they are not judged, and so cannot be claimed
-		r.Scenario.Invariants = slices.DeleteFunc(slices.Clone(r.Scenario.Invariants), r.whole.Predates)
-		if err := r.saveScenario(); err != nil {
-			return err
-		}
 	}
 	r.facts.PlanDigest = digest
 	if r.namesPlan() {

@@ -32,7 +32,7 @@ func All() ([]Scenario, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read built-in %s: %w", name, err)
 		}
-		s, err := Parse(name, data)
+		s, err := parseBuiltIn(name, data)
 		if err != nil {
 			return nil, err
 		}
@@ -68,7 +68,7 @@ func Find(nameOrFile string) (Scenario, error) {
 		return Load(nameOrFile)
 	}
 	if data, err := files.ReadFile(nameOrFile + ".yaml"); err == nil {
-		return Parse(nameOrFile+".yaml", data)
+		return parseBuiltIn(nameOrFile+".yaml", data)
 	}
 	all, err := All()
 	if err != nil {
@@ -79,6 +79,12 @@ func Find(nameOrFile string) (Scenario, error) {
 		names = append(names, s.Name)
 	}
 	return Scenario{}, fmt.Errorf("%w: %q is none of %s, and not a .yaml file", ErrUnknown, nameOrFile, strings.Join(names, ", "))
+}
+
+func parseBuiltIn(name string, data []byte) (Scenario, error) {
+	s, err := Parse(name, data)
+	s.builtIn = true
+	return s, err
 }
 
 // Source returns the file of a scenario that Find has found, with its comments.

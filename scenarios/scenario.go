@@ -38,6 +38,8 @@ type Scenario struct {
 	MaxErrors *float64 `yaml:"max_errors,omitempty"` // share of the undisturbed requests that may get a 5xx, a 429 or no answer: 0.01 is 1 %
 
 	StopAtGate bool `yaml:"stop_at_gate,omitempty"` // send no more requests once a gate or max_errors can no longer pass
+
+	builtIn bool // the names in its mixes are those of the bundled server, and never those of a user
 }
 
 // Version is the newest form of scenario files that this program reads.

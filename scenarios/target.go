@@ -84,9 +84,9 @@ func (s Scenario) For(t target.Target) Scenario {
 	s = s.WithoutSweeps(func(f fault.Spec) bool { // it sees the writes to SQL databases and to Redis
 		return !t.UsesSQL() && (f.Target() == fault.Database || !t.UsesRedis())
 	})
+	s.Workload.Phases = slices.Clone(s.Workload.Phases)
 	for i, ph := range s.Workload.Phases {
-		known := slices.ContainsFunc(slices.Collect(maps.Keys(ph.Mix)), func(name string) bool { _, found := t.Endpoint(name); return found })
-		if len(ph.Mix) > 0 && !known { // they are endpoints of the bundled server
+		if s.isMixOfOtherServer(ph.Mix, t) {
 			s.Workload.Phases[i].Mix = map[string]int{contract.ServiceRoute: 1}
 		}
 	}
@@ -133,6 +133,24 @@ func (s Scenario) For(t target.Target) Scenario {
 	}
 	s.Faults = faults
 	return s
+}
+
+// bundledEndpoints are the endpoints of the bundled server that built-in scenarios name.
+var bundledEndpoints = []string{"account", "checkout", "close", "order", "roll", "waitlist"}
+
+// isMixOfOtherServer reports whether a mix was written for the bundled server, and the target is another service.
+// The endpoint "order" of a user is not the bundled one, unless the user's own scenario file names it.
+func (s Scenario) isMixOfOtherServer(mix map[string]int, t target.Target) bool {
+	names := slices.Collect(maps.Keys(mix))
+	isOwn := func(name string) bool { return !slices.Contains(bundledEndpoints, name) }
+	has := func(name string) bool { _, found := t.Endpoint(name); return found }
+	switch {
+	case len(names) == 0 || slices.ContainsFunc(names, isOwn):
+		return false
+	case s.builtIn:
+		return slices.ContainsFunc(bundledEndpoints, func(name string) bool { return !has(name) })
+	}
+	return !slices.ContainsFunc(names, has) // a copy of a built-in scenario
 }
 
 // gatesFor lets each gate follow its endpoint in the mix. A target with one endpoint takes every name in a mix for it, so

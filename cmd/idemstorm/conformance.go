@@ -34,6 +34,7 @@ Exit codes: 0 the service conforms; 1 a MUST failed; 2 a mistake in the command 
 	flags.StringVar(&request.Body, "body", "", "body of the request to a URL; {{unique}} stands for a new value for each key (default: no body)")
 	flags.StringVar(&request.OtherBody, "other-body", "", "another valid body, to send with a used key (default: --body with another number)")
 	flags.StringArrayVarP(&request.Headers, "header", "H", nil, "header of the request to a URL, such as 'Authorization: Bearer test' (default: none)")
+	flags.BoolVar(&f.Bundled, "bundled", false, "test the bundled order server, even if there is a target file")
 	flags.StringVar(&f.Out, "out", "", "directory for index.html, conformance.json and badge.svg (default: none)")
 	flags.StringVar(&f.BinDir, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	flags.BoolVar(&f.Quiet, "quiet", false, "print only the result")

@@ -22,7 +22,7 @@ import (
 func commandAgain(cmd *cobra.Command) string {
 	words := []string{"idemstorm", "explore"}
 	for _, name := range []string{
-		"target", "variant", "case", "route", "requests", "keys", "all-pairs", "isolation", "replicas", "preemptions", "schedules", "time", "all", "no-reduction",
+		"target", "bundled", "variant", "case", "route", "requests", "keys", "all-pairs", "isolation", "replicas", "preemptions", "schedules", "time", "all", "no-reduction",
 		"quiet-after", "crash-points", "fault", "cross", "replayed", "params",
 	} {
 		flag := cmd.Flags().Lookup(name)
@@ -76,12 +76,12 @@ a check could not finish.`,
   idemstorm explore shop.yaml --all-pairs --out found
   idemstorm explore shop.yaml --requests 3 --workers 8`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			named := targetfile.Selection{File: f.Target}
+			named := targetfile.Selection{File: f.Target, Bundled: f.Bundled}
 			if rest, err := named.TakeArgument(args); err != nil || len(rest) > 0 {
 				return exitcode.With(verdict.ExitUsage, cmp.Or(err, fmt.Errorf("%s is no target file (idemstorm help target-file)", strings.Join(rest, ""))))
 			}
-			if f.Replay+f.Setup.Variant+f.Setup.Strategy == "" {
-				named.TakeDefault()
+			if err := named.Choose(f.AsksForBundled()); err != nil {
+				return exitcode.With(verdict.ExitUsage, err)
 			}
 			if named.File != f.Target {
 				if err := cmd.Flags().Set("target", named.File); err != nil { // the command that repeats the exploration names it
@@ -94,6 +94,7 @@ a check could not finish.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.Target, "target", "", "target file of the server to explore, see idemstorm help target-file (default: idemstorm.yaml, else the bundled server)")
+	flags.BoolVar(&f.Bundled, "bundled", false, "explore the bundled order server, even if there is a target file")
 	flags.StringVar(&f.Setup.Variant, "variant", "", "explore this broken variant of the bundled server (default: the correct server)")
 	flags.StringVar(&f.Setup.Strategy, "strategy", "", "how the bundled server reserves a key (default: the first): "+strings.Join(contract.StrategyNames(), ", "))
 	flags.StringVar(&f.Setup.Case, "case", "duplicates", "what the concurrent requests are: "+strings.Join(caseNames(), ", "))

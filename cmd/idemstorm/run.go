@@ -17,9 +17,10 @@ func newRunCommand() *cobra.Command {
 		Short: "Test a server under load and faults",
 		Long: `Run starts the server under test with a PostgreSQL database, runs scenarios against it, and checks the rows in the database afterwards.
 
-TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. Without a target file, or
-with --bundled, the bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a
+TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. In a folder without a target file,
+or with --bundled, the bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a
 YAML file. Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
+A scenario of a suite that the target file cannot serve is inconclusive.
 
 --p99 and --max-errors set limits for each scenario (idemstorm help ci). They leave out the delays and errors that the scenario's faults
 cause. A scenario that has too few requests for a limit first sends more. A run that --stop-at-gate has ended never passes.
@@ -40,7 +41,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.Suite, "suite", "", "run all built-in scenarios of a suite: quick, race, crash, outage, luck, full, target (default: the named scenarios)")
-	flags.BoolVar(&f.Bundled, "bundled", false, "test the bundled order server, even if there is an idemstorm.yaml")
+	flags.BoolVar(&f.Bundled, "bundled", false, "test the bundled order server, even if there is a target file")
 	flags.StringVar(&f.Baseline, "baseline", "", "print the differences from the earlier runs in this directory, also in the reports; they do not change the exit code (default: none)")
 	addGateFlags(cmd, &f.Gates)
 	flags.StringVar(&f.Variant, "variant", "", "run a broken variant of the bundled server, see idemstorm zoo list (default: the correct server)")

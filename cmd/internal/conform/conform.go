@@ -34,8 +34,9 @@ type Options struct {
 // Run tests the service at the URL of the request, or else that of the target file.
 func Run(ctx context.Context, w io.Writer, f Options, request conformance.Request) (err error) {
 	if request.URL == "" {
-		f.TakeDefault()
-		err = f.Load()
+		if err = f.Choose(false); err == nil {
+			err = f.Load()
+		}
 	} else if f.Target, err = request.Target(); err == nil {
 		console.LoadedTarget.Store(&f.Target)
 		err = f.Target.CheckOwnHosts(f.Owned)
@@ -49,7 +50,7 @@ func Run(ctx context.Context, w io.Writer, f Options, request conformance.Reques
 	}
 	defer tidy()
 	if request.URL+f.File == "" {
-		targetfile.AnnounceBundled(w, false, f.Quiet || f.JSON)
+		targetfile.AnnounceBundled(w, f.Bundled, f.Quiet || f.JSON)
 	}
 	postgres, err := f.OpenPostgres(ctx, "", f.BinDir)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 // Options are the flags of `explore`.
 type Options struct {
 	Target      string // a target file; "" is the bundled order server
+	Bundled     bool
 	Setup       exploration.ExploreOptions
 	Search      explore.Options
 	Requests    string // a number, or the endpoints of requests that run together
@@ -35,6 +36,11 @@ type Options struct {
 	show        *progress.Progress
 	Command     string // repeats the exploration
 	Given       func(flag string) bool
+}
+
+// AsksForBundled reports whether the flags leave no room for the default target file. A saved schedule names its own.
+func (f Options) AsksForBundled() bool {
+	return f.Bundled || f.Replay+f.Setup.Variant+f.Setup.Strategy != ""
 }
 
 // complete sets the options that depend on other flags, and checks them.

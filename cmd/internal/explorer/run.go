@@ -51,7 +51,7 @@ func Run(ctx context.Context, w io.Writer, f Options) error {
 		f.Setup = f.Setup.FromSetup(saved.Setup)
 	}
 	if f.Target == "" {
-		targetfile.AnnounceBundled(w, f.Replay+f.Setup.Variant+f.Setup.Strategy != "", f.Quiet || f.JSON)
+		targetfile.AnnounceBundled(w, f.AsksForBundled(), f.Quiet || f.JSON)
 	}
 	f.show = console.NewProgress(f.Quiet || f.JSON)
 	f.show.Phase("start", 0)

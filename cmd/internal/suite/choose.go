@@ -36,10 +36,12 @@ func suiteFor(name string, t target.Target) ([]scenarios.Scenario, error) {
 // namedScenario is a scenario with the name or file from the command line.
 type namedScenario struct {
 	scenarios.Scenario
-	ref string
+	ref   string
+	unfit error // why the target cannot run this scenario of a suite; nil if it can
 }
 
 // choose returns the named scenarios and those of the suite. A target file without either runs every general scenario that it supports.
+// A scenario of the suite that the target cannot run stays in the list, and gets an inconclusive result.
 func (f *Options) choose(args []string) (chosen []namedScenario, err error) {
 	var suite []scenarios.Scenario
 	general := f.File != "" && f.Suite == "" && len(args) == 0
@@ -52,11 +54,14 @@ func (f *Options) choose(args []string) (chosen []namedScenario, err error) {
 		return nil, err
 	}
 	for _, s := range suite {
-		if why := s.CheckTarget(f.Target); why != nil {
+		switch why := s.CheckTarget(f.Target); {
+		case why != nil && general:
 			f.skipped = append(f.skipped, terminal.NotRun{Scenario: s.Name, Why: why.Error()})
-			continue
+		case why != nil && f.Share != "": // merge would not know of it
+			return nil, fmt.Errorf("scenario %s: %w; with --shard, name the other scenarios instead of their suite", s.Name, why)
+		default:
+			chosen = append(chosen, namedScenario{s, s.Name, why})
 		}
-		chosen = append(chosen, namedScenario{s, s.Name})
 	}
 	for _, arg := range args {
 		s, err := scenarios.Find(arg)
@@ -66,10 +71,10 @@ func (f *Options) choose(args []string) (chosen []namedScenario, err error) {
 		if err := s.CheckTarget(f.Target); err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}
-		chosen = append(chosen, namedScenario{s, arg})
+		chosen = append(chosen, namedScenario{Scenario: s, ref: arg})
 	}
-	if len(chosen) == 0 && f.Suite != "" && len(f.skipped) > 0 {
-		return nil, fmt.Errorf("no scenario of the suite %s fits %s; for %s, %s", f.Suite, f.File, f.skipped[0].Scenario, f.skipped[0].Why)
+	if len(chosen) > 0 && !slices.ContainsFunc(chosen, func(c namedScenario) bool { return c.unfit == nil }) {
+		return nil, fmt.Errorf("no scenario of the suite %s fits %s; for %s, %w", f.Suite, f.File, chosen[0].Name, chosen[0].unfit)
 	}
 	if len(chosen) == 0 && !general {
 		return nil, errors.New("nothing to run: name a scenario (idemstorm scenarios list) or a suite (--suite quick)")

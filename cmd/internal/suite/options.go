@@ -21,7 +21,7 @@ import (
 type Options struct {
 	targetfile.Selection
 	Suite, Variant, Strategy, Plan string
-	Bundled, NoCanary              bool
+	NoCanary                       bool
 	DSN, BinDir                    string
 	Replicas                       int
 	Seed                           uint64
@@ -35,7 +35,7 @@ type Options struct {
 	Quiet, Verbose, JSON          bool
 
 	part    *verdict.Share    // what --shard says
-	skipped []terminal.NotRun // scenarios that the target file does not support
+	skipped []terminal.NotRun // general scenarios that nobody has asked for, and that the target file does not support
 }
 
 // asksForBundled reports whether a flag chooses the bundled server over idemstorm.yaml.

@@ -32,11 +32,8 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error 
 	if err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
 	}
-	if f.Bundled && f.File != "" {
-		return exitcode.With(verdict.ExitUsage, fmt.Errorf("--bundled: %s names another server; remove one of them", f.File))
-	}
-	if !f.asksForBundled() {
-		f.TakeDefault()
+	if err := f.Choose(f.asksForBundled()); err != nil {
+		return exitcode.With(verdict.ExitUsage, err)
 	}
 	if err := f.Load(); err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
@@ -129,6 +126,13 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 	}
 	var runs []verdict.Run
 	for _, c := range chosen {
+		if c.unfit != nil {
+			runs = append(runs, f.notRun(c, c.unfit.Error()))
+			if err := out.scenario(runs[len(runs)-1]); err != nil {
+				return runs, err
+			}
+			continue
+		}
 		c.StopAtGate = c.StopAtGate || f.Gates.Stop
 		run, err := runWhole(ctx, postgres, out, run.Options{
 			Scenario: c.Scenario, Ref: c.ref, Target: f.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,

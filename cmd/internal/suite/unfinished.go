@@ -21,15 +21,20 @@ func (f Options) addUnfinished(runs []verdict.Run, chosen []namedScenario, cause
 	if cause != nil {
 		why, _, _ = strings.Cut(cause.Error(), "\n")
 	}
-	doubts := []string{"not run: the command ended early: " + why} // by its beginning, idemstorm check knows that there are no other files
 	all = append(all, runs...)
 	for _, c := range chosen[len(runs):] {
-		run := verdict.Run{
-			Schema: verdict.RunSchema, Tool: run.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(),
-			Doubts: doubts, Verdict: verdict.Verdict{Scenario: c.Name, Doubts: doubts},
-		}
+		run := f.notRun(c, "the command ended early: "+why)
 		all = append(all, run)
 		err = errors.Join(err, reports.Save(filepath.Join(f.Out, c.Name), run))
 	}
 	return all, err
+}
+
+// notRun returns the inconclusive result of a scenario that was asked for, and did not run.
+func (f Options) notRun(c namedScenario, why string) verdict.Run {
+	doubts := []string{"not run: " + why} // by its beginning, idemstorm check knows that there are no other files
+	return verdict.Run{
+		Schema: verdict.RunSchema, Tool: run.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(),
+		Doubts: doubts, Verdict: verdict.Verdict{Scenario: c.Name, Doubts: doubts},
+	}
 }

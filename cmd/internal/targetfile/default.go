@@ -29,6 +29,29 @@ func (t *Selection) TakeDefault() {
 	}
 }
 
+// Choose takes the default target file, unless a file is named or a flag asks for the bundled server. Beside a target
+// file of another name, the user must choose: a pass of the bundled server would look like one of that service.
+func (t *Selection) Choose(asksForBundled bool) error {
+	if t.Bundled && t.File != "" {
+		return fmt.Errorf("--bundled: %s names another server; remove one of them", t.File)
+	}
+	if t.Bundled || asksForBundled {
+		return nil
+	}
+	if t.TakeDefault(); t.File != "" {
+		return nil
+	}
+	entries, _ := os.ReadDir(".") // a folder that cannot be listed shows no target file
+	for _, e := range entries {
+		has, _ := fieldsOf(e.Name()) // the YAML of other programs need not be valid for us
+		if has("start", "url") && has("request", "endpoints", "message", "record", "listen") {
+			return fmt.Errorf("%s is a target file, but only idemstorm.yaml is found automatically; "+
+				"add --target %[1]s to test your service, or --bundled to test the bundled order server", e.Name())
+		}
+	}
+	return nil
+}
+
 const testingBundled = "Testing the bundled order server"
 
 // AnnounceBundled says that the result is not about the user's service. chosen means that a flag asks for the bundled

@@ -24,6 +24,7 @@ import (
 type Selection struct {
 	MayRecord bool     // the command takes a file with record
 	File      string   // "" is the bundled order server
+	Bundled   bool     // the user has asked for the bundled order server
 	Owned     []string // other hosts that the user owns
 	Rate      float64
 	Total     int64
@@ -55,24 +56,27 @@ func (t *Selection) TakeArgument(args []string) (rest []string, err error) {
 
 // isTargetFile tells a target file from a scenario by its fields.
 func isTargetFile(path string) (bool, error) {
+	has, err := fieldsOf(path)
+	return !has("workload") && has("start", "url", "request", "endpoints", "evidence"), err
+}
+
+// fieldsOf reads a YAML file. has reports whether it has one of some fields at its top level. A path that names no
+// YAML file has no fields.
+func fieldsOf(path string) (has func(names ...string) bool, err error) {
+	var fields map[string]any
+	has = func(names ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { _, found := fields[name]; return found })
+	}
 	if ext := strings.ToLower(filepath.Ext(path)); ext != ".yaml" && ext != ".yml" {
-		return false, nil
+		return has, nil
 	}
 	data, err := specfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil // the search for a scenario reports it
+		return has, nil // the search for a scenario reports it
 	} else if err != nil {
-		return false, err
+		return has, err
 	}
-	var fields map[string]any
-	if err := specfile.Peek(path, data, &fields); err != nil {
-		return false, err
-	}
-	_, scenario := fields["workload"]
-	return !scenario && slices.ContainsFunc([]string{"start", "url", "request", "endpoints", "evidence"}, func(name string) bool {
-		_, found := fields[name]
-		return found
-	}), nil
+	return has, specfile.Peek(path, data, &fields)
 }
 
 // OrderServer returns the bundled order server. Its name has no directory, since commands start in the directory of their target file.

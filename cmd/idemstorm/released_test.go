@@ -33,7 +33,7 @@ import (
 //	curl.yaml        what test --curl --schema --save wrote, beside its schema.sql
 const released = "testdata/released"
 
-var releases = []string{"9764182", "d939adb", "a49147f", "a2832979", "6c1f7eb5", "f01cea7a", "0092f0d3", "a418029b"}
+var releases = []string{"9764182", "d939adb", "a49147f", "a2832979", "6c1f7eb5", "f01cea7a", "0092f0d3", "a418029b", "d562e7f3"}
 
 func eachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 	eachReleaseSince(t, releases[0], test)

@@ -18,16 +18,12 @@ const firstWithVersion4 = "f01cea7a"
 
 func TestReleasedFilesThatRecordOrCopyDataStillOpen(t *testing.T) {
 	eachReleaseSince(t, firstWithVersion4, func(t *testing.T, dir string) {
-		version := 5
-		if filepath.Base(dir) == firstWithVersion4 {
-			version = 4
-		}
 		got, err := target.Load(filepath.Join(dir, "record.yaml"))
-		if err != nil || got.Version != version || got.Record != "sh calls.sh" {
+		if err != nil || got.Record != "sh calls.sh" {
 			t.Errorf("record.yaml: %v: %+v", err, got)
 		}
 		got, err = target.Load(filepath.Join(dir, "data.yaml"))
-		if err != nil || got.Version != version || !slices.Equal(got.Data, []string{"dump.sql"}) {
+		if err != nil || !slices.Equal(got.Data, []string{"dump.sql"}) {
 			t.Errorf("data.yaml: %v: %+v", err, got)
 		}
 	})

@@ -1,0 +1,10 @@
+# More fields: idemstorm help api
+version: 6
+start:
+  command: [node, server.js]   # gets PORT and DATABASE_URL by default
+  downloads: false
+  env:
+    CLAIM: check
+schema:
+  file: schema.sql
+record: 'sh calls.sh'   # runs anew in each test

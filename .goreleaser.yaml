@@ -1,5 +1,5 @@
 # Windows is not built: the harness needs process groups and signals.
-version: 2
+version: 6
 project_name: idemstorm
 
 before:

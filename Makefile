@@ -56,7 +56,7 @@ check: lint ## for every change: lint, and the quick tests that need only Go
 	@$(MAKE) --no-print-directory -j2 rows unit
 
 .PHONY: lint
-lint: vet staticcheck guards ## gofumpt, vet, staticcheck, and the guards of released names and of the architecture
+lint: vet staticcheck deadcode guards ## gofumpt, vet, staticcheck, deadcode, and the guards of the architecture
 
 .PHONY: format
 format: ## format every Go file

@@ -174,3 +174,5 @@ func TestTwoFaultsThatFailTheSameChecksAreTwoFindings(t *testing.T) {
 		t.Errorf("%+v", findings)
 	}
 }
+
+type Stage = combined.Stage

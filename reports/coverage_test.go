@@ -20,7 +20,7 @@ func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
 	}
 	var test, exploration bytes.Buffer
 	passed := Stage{Name: "explore", Orders: &schedule.Result{Complete: true, Schedules: 9}}
-	c := NewCombined(Combined{Stages: []Stage{passed}, Network: network}.Result())
+	c := Combined(Combined{Stages: []Stage{passed}, Network: network}.Result())
 	if err := c.WriteSummary(&test, terminal.Terminal{}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}

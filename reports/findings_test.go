@@ -63,7 +63,7 @@ func TestAMinorFindingComesAfterTheMainQuestion(t *testing.T) {
 	line := "accept: [{checks: [someone-succeeds], reason: clients retry}]"
 	wantParts(t, summaryOf(t, append(passed, minor)...), "; nothing was executed twice or lost", "Log error: duplicate key", line)
 
-	file, err := target.Parse("a.yaml", []byte("version: 2\nstart: {command: [x]}\nrequest: {path: /}\n"+line))
+	file, err := target.Parse("a.yaml", []byte("version: 6\nstart: {command: [x]}\nrequest: {path: /}\n"+line))
 	if err != nil || (Combined{Stages: []Stage{minor}, Accept: file.Accept}).Exit() == verdict.ExitViolated {
 		t.Errorf("the line does not accept the finding: %v", err)
 	}

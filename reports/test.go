@@ -4,12 +4,9 @@ import (
 	"errors"
 	"io"
 	"path/filepath"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/html"
 	"github.com/idemstorm/idemstorm/reports/junit"
 	"github.com/idemstorm/idemstorm/reports/markdown"
@@ -19,61 +16,13 @@ import (
 )
 
 // Combined is the result of `idemstorm test`, with the methods that show it. See combined.Result.
-type Combined struct {
-	Name, Target string // of the service, and its target file
-	Budget, Took time.Duration
-	Stages       []Stage
-	Accept       []target.Accepted
-	Consumer     bool // the operations are messages
-	Network      verdict.Network
-	Untested     []string // endpoints
-	Depth        combined.Depth
+type Combined combined.Result
 
-	Request             string // the tested one
-	Routes              []combined.Route
-	MayRepeat, Declined []string // names of routes
-	Guessed             string   // about the schema
-
-	renamed       map[string]string
-	inOtherShards int
-	pending       []string
-}
-
-// Stage is one part of a Combined.
-type Stage combined.Stage
-
-// NewCombined prepares a result to be shown.
-func NewCombined(r combined.Result) Combined {
-	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
-	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
-	c.Routes, c.MayRepeat, c.Declined, c.Guessed = r.Routes, r.MayRepeat, r.Declined, r.Guessed
-	c.renamed, c.inOtherShards, c.pending = r.Renamed, r.InOtherShards, r.Pending
-	for _, s := range r.Stages {
-		c.Stages = append(c.Stages, Stage(s))
-	}
-	return c
-}
-
-// Result is what NewCombined was given.
-func (c Combined) Result() combined.Result {
-	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
-	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
-	r.Routes, r.MayRepeat, r.Declined, r.Guessed = c.Routes, c.MayRepeat, c.Declined, c.Guessed
-	r.Renamed, r.InOtherShards, r.Pending = c.renamed, c.inOtherShards, c.pending
-	for _, s := range c.Stages {
-		r.Stages = append(r.Stages, combined.Stage(s))
-	}
-	return r
-}
+// Result is the same result without these methods.
+func (c Combined) Result() combined.Result { return combined.Result(c) }
 
 // Exit is the exit code, which package combined decides.
 func (c Combined) Exit() int { return c.Result().Judge().Exit }
-
-// Exit is the exit code of this stage by itself, which package combined decides.
-func (s Stage) Exit(accepted []target.Accepted) int { return combined.Stage(s).Exit(accepted) }
-
-// Activity says in the reader's words what the stage tries.
-func (s Stage) Activity() string { return model.ActivityOf(s.Name) }
 
 // Save writes report.html, junit.xml, results.sarif and summary.md into a folder that exists.
 func (c Combined) Save(dir string) error {

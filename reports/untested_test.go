@@ -14,7 +14,7 @@ import (
 func TestAPassNamesItsUntestedEndpointsInEachFormat(t *testing.T) {
 	const endpoint = "booking (POST /bookings)"
 	passed := Stage{Name: "explore", Orders: &schedule.Result{Complete: true, Schedules: 9}}
-	c, dir := NewCombined(Combined{Stages: []Stage{passed}, Untested: []string{endpoint}}.Result()), t.TempDir()
+	c, dir := Combined(Combined{Stages: []Stage{passed}, Untested: []string{endpoint}}.Result()), t.TempDir()
 	var b strings.Builder
 	err := c.WriteSummary(&b, terminal.Terminal{}, model.HTMLFile)
 	got := b.String()

@@ -13,7 +13,7 @@ func TestForAJobTheOutageOfTheProviderComesFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const file = "version: 2\nstart: {command: [serve]}\nschema: {sql: CREATE TABLE t ()}\nrequest: {path: /pay}\n"
+	const file = "version: 6\nstart: {command: [serve]}\nschema: {sql: CREATE TABLE t ()}\nrequest: {path: /pay}\n"
 	for more, first := range map[string]string{"": s.Faults[0].Kind, "effects_within: 2s": "provider-down"} {
 		service, err := target.Parse("idemstorm.yaml", []byte(file+more))
 		if err != nil {

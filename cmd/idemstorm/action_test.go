@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/sarif"
 )
@@ -72,7 +73,7 @@ func TestTheActionUploadsOnlyFinishedAnalyses(t *testing.T) {
 	for outcome, want := range map[string]string{"success": "./explore/results.sarif\n", "failure": ""} {
 		r := runner{dir: t.TempDir(), env: os.Environ()}
 		explore, temp := filepath.Join(r.dir, "explore"), t.TempDir()
-		interrupted := reports.Combined{Stages: []reports.Stage{{Name: "check", NotRun: "interrupted"}}}
+		interrupted := reports.Combined{Stages: []combined.Stage{{Name: "check", NotRun: "interrupted"}}}
 		if err := errors.Join(interrupted.Save(r.dir), os.Mkdir(explore, 0o700), reports.SaveSARIF(explore, "explore", nil)); err != nil {
 			t.Fatal(err)
 		}
@@ -86,15 +87,15 @@ func TestTheActionUploadsOnlyFinishedAnalyses(t *testing.T) {
 
 func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
 	for _, c := range []struct{ text, env, want string }{
-		{"version: 4\n# record: npm test\nrequest:\n  headers:\n    accept: a\n", "SHARD=", "false"},
-		{"version: 4\n", "TEST=true", "true"},
-		{"version: 4\n", "SHARD=1/2", "true"},
+		{"version: 6\n# record: npm test\nrequest:\n  headers:\n    accept: a\n", "SHARD=", "false"},
+		{"version: 6\n", "TEST=true", "true"},
+		{"version: 6\n", "SHARD=1/2", "true"},
 		{"\uFEFFrecord: npm test\r\n", "SCENARIOS=race", "true"},
-		{"version: 5\nlisten: true # not false\n", "SCENARIOS=", "true"},
-		{"version: 5\nlisten: true\n", "SCENARIOS=race", "true"},
-		{"version: 5\nlisten: false\ndatabase:\n  listen: 127.0.0.1:6543\n", "SCENARIOS=", "false"},
-		{"version: 4\naccept:\n", "SCENARIOS=", "true"},
-		{"version: 4\naccept:\n", "SCENARIOS=race", "false"},
+		{"version: 6\nlisten: true # not false\n", "SCENARIOS=", "true"},
+		{"version: 6\nlisten: true\n", "SCENARIOS=race", "true"},
+		{"version: 6\nlisten: false\ndatabase:\n  listen: 127.0.0.1:6543\n", "SCENARIOS=", "false"},
+		{"version: 6\naccept:\n", "SCENARIOS=", "true"},
+		{"version: 6\naccept:\n", "SCENARIOS=race", "false"},
 	} {
 		file := filepath.Join(t.TempDir(), "a b.yaml")
 		if err := os.WriteFile(file, []byte(c.text), 0o600); err != nil {

@@ -22,8 +22,8 @@ func newTestCommand() *cobra.Command {
 		Short: "Test your service, and give one verdict",
 		Long: `Test checks the target file, runs two duplicates in the orders of their statements that can differ, and tries one
 failure of each kind between any two commits or calls. It also races different requests, and varies the request under a
-used key. --thorough adds more failures and the long scenarios, which target files before version 4 always get. It stops
-when it finds doubled or lost work (idemstorm help guides/test).
+used key. --thorough adds more failures and the long scenarios. It stops when it finds doubled or lost work
+(idemstorm help guides/test).
 
 It reads idemstorm.yaml or the named target file. Without a file, give it a request as a curl line, and after -- the
 command that starts your service. The command gets a port in PORT, and a throwaway database in DATABASE_URL.

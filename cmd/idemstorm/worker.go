@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/harness/workers/queue"
 )
@@ -49,7 +49,7 @@ Exit codes: 0 ended by a signal; 2 a mistake in the command, or another version 
 				return err
 			}
 			logged := log.New(cmd.ErrOrStderr(), "worker: ", log.LstdFlags|log.Lmsgprefix)
-			err = workers.WorkLogged(cmd.Context(), queueURL, exploration.ExploreOptions{Target: named.Target, BinDir: binDir}, logged)
+			err = workers.Work(cmd.Context(), queueURL, rig.Options{Target: named.Target, BinDir: binDir}, logged)
 			if errors.Is(err, queue.ErrRefused) {
 				return exitcode.With(verdict.ExitUsage, err)
 			}

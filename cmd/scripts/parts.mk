@@ -87,7 +87,7 @@ live-tests:
 # These run beside the other tests, one after another.
 .PHONY: alongside
 alongside:
-	@$(MAKE) --no-print-directory stages mysql-protocol mongo race-core guards staticcheck vet-macos
+	@$(MAKE) --no-print-directory stages mysql-protocol mongo race-core guards staticcheck deadcode vet-macos
 
 # The quick part belongs to every test where MySQL can be had: Debian has no package of it.
 .PHONY: mysql-protocol
@@ -117,6 +117,14 @@ vet:
 	@unformatted=$$($(GO) tool gofumpt -l cmd docs harness reports scenarios target migrations); \
 	  if [ -n "$$unformatted" ]; then echo "not formatted (run: make format):"; echo "$$unformatted"; exit 1; fi
 	$(GO) vet -tags $(TAGS) ./...
+
+# Prints each function that no program reaches. The program "outside" stands for the users of the four promised
+# packages. The filter leaves out what only tests use, and what only macOS calls.
+FOR_TESTS := ^(cmd/idemstorm/testbinary|cmd/internal/testcache|target/internal)/|^harness/sandbox/netwatch/lsof.go
+.PHONY: deadcode
+deadcode:
+	@dead=$$($(GO) tool deadcode ./cmd/... ./target/... ./cmd/internal/architecture/testdata/outside | { grep -vE '$(FOR_TESTS)' || true; }); \
+	  if [ -n "$$dead" ]; then echo "no program reaches these; delete them:"; echo "$$dead"; exit 1; fi
 
 .PHONY: vet-macos
 vet-macos: ### compile and vet the code and its tests for macOS; part of make test-all

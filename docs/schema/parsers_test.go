@@ -75,7 +75,7 @@ func TestABrokenScenarioIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"quantile: 0.99", "quantile: 99"},
 		{"name: mine", "name: mine\nmax_errors: 2"},
 		{"limit: 1s", "limit: 1s, kind: lateness2"},
-		{"name: mine", "name: mine\nversion: 2"},
+		{"name: mine", "name: mine\nversion: 6"},
 	})
 }
 

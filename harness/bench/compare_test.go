@@ -93,13 +93,6 @@ func TestAPercentileThatARunLacksIsNotCompared(t *testing.T) {
 	}
 }
 
-func TestTheRatioToPgbenchIsOverItsSingleRequest(t *testing.T) {
-	got := made(0, map[string]float64{Floor: 0.5}).RatioToPgbench(Cell{"redis", setting}, Throughput)
-	if got.Value < 0.499 || got.Value > 0.501 {
-		t.Errorf("%+v, want 0.5", got)
-	}
-}
-
 func TestAGateFailsOnlyBeyondDoubt(t *testing.T) {
 	tenth := 0.1
 	limits := Limits{P99: &tenth, Throughput: &tenth}

@@ -121,9 +121,3 @@ func (r Result) CompareWithReference(c Cell, s Setting, m Metric) Effect {
 	base := Cell{r.Grid.Reference(), s}
 	return judge(ratioOf(r.Find(base), r.Find(c), m), r.Noise(s, m), m.Higher)
 }
-
-// RatioToPgbench is the ratio of a cell to pgbench with the same statements, clients, handler time and commit setting, in the same runs. A key counts as
-// one transaction, so they do equal work only if the cell has one request a key.
-func (r Result) RatioToPgbench(c Cell, m Metric) Interval {
-	return ratioOf(r.Find(Cell{Floor, c.single()}), r.Find(c), m)
-}

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/model"
@@ -79,7 +80,7 @@ func (e Endpoint) explore(ctx context.Context, t testing.TB, start func(string) 
 			s.close()
 		}
 	}()
-	x, err := exploration.OpenExploration(ctx, exploration.ExploreOptions{Target: complete, Dir: t.ArtifactDir(), Serve: func(_ int, dsn string) (string, error) {
+	x, err := exploration.OpenExploration(ctx, rig.Options{Target: complete, Dir: t.ArtifactDir(), Serve: func(_ int, dsn string) (string, error) {
 		h, err := start(dsn)
 		if err != nil {
 			return "", fmt.Errorf("start: %w", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/terminal"
@@ -29,7 +30,7 @@ func ReplaySchedule(t testing.TB, file string) {
 	if err != nil {
 		t.Fatalf("idemtest: %s: %v", file, err)
 	}
-	x, clean, err := exploration.OpenTemporaryExploration(ctx, exploration.ExploreOptions{Target: described}.FromSetup(saved.Setup))
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, rig.Options{Target: described}.FromSetup(saved.Setup))
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}

@@ -27,7 +27,7 @@ func TestTestBeginsAgainWithAStoreThatTheFileLacks(t *testing.T) {
 	file := filepath.Join(dir, "idemstorm.yaml")
 	for path, text := range map[string]string{
 		filepath.Join(dir, "server.js"): pointsService,
-		file:                            "version: 3\nstart: {command: [node, server.js], downloads: false}\nrequest: {path: /points, body: a}\n",
+		file:                            "version: 6\nstart: {command: [node, server.js], downloads: false}\nrequest: {path: /points, body: a}\n",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports/html"
 )
@@ -20,8 +21,9 @@ import (
 // Answers are the declarations of a target file when its test ran, and now.
 type Answers struct {
 	Then, Now combined.Source
-	Tried     result.Fix // the file has it now, and the stages ran as with it; zero for none
-	File      string     // for commands
+	Tried     result.Fix        // the file has it now, and the stages ran as with it; zero for none
+	Guesses   invariant.Guesses // of the release that has saved the test
+	File      string            // for commands
 }
 
 // added lists the places that only the second list has.
@@ -58,6 +60,7 @@ func (a Answers) Declare(d *effect.Declared) {
 		added(added(a.Now.NotCompared, a.Then.NotCompared), d.NotCompared), added(a.Then.NotCompared, a.Now.NotCompared)...,
 	)
 	d.MayLose = append(added(effect.CallsTo(a.Then.MayLoseAt...), d.MayLose), effect.CallsTo(a.Now.MayLoseAt...)...)
+	a.Guesses.DeclarePlaces(d)
 }
 
 // answered reports whether the target file has a new declaration for the place of a question that one can answer.

@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -31,7 +30,7 @@ func planCrashPoints(t *Test) ([]Stage, error) {
 		stages[0].Run, stages[0].Spares = t.tryFirstPoints, 0
 		stages = append(stages, kills)
 	}
-	if of := t.Target; (target.Has(of, target.ShortTest) || of.Rewind != "") && !of.Consumes() && !of.Running() { // a consumer gets outages
+	if of := t.Target; !of.Consumes() && !of.Running() { // a consumer gets outages
 		stages = append(stages, Stage{Name: "fail-open", Demand: Crashes, Run: t.tryFailingLookups, Needs: CrashPoints})
 	}
 	return stages, nil

@@ -15,7 +15,6 @@ import (
 // Execution describes the route by all that its stages have found out. repeats says that it may do its work again.
 func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Execution {
 	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), Obstacles: t.obstacles(known)}
-	e.OwesAll = t.owesAll()
 	e.ClaimEnds = known.ClaimEnds()
 	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "") || t.hasOnlyOwnTimers(known)
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)

@@ -52,7 +52,7 @@ func (t *Test) partOfPairs(turn Turn) compete.Part {
 }
 
 func (t *Test) competes() bool {
-	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
+	return !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
 }
 
 const noPair = "no other request succeeds on the same rows"
@@ -70,12 +70,12 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	if !rivals.Itself && t.Route.Another != nil {
 		rivals.Rivals = append(slices.Clip(rivals.Rivals), *t.Route.Another)
 	}
-	rivals.RacesJobs, rivals.DuplicatesAtLimit = t.owesFully(duty.Pair), t.owesFully(duty.Limit) && !repeats
-	rivals.MayVary = t.owesFully(duty.Pair) && !t.Target.Webhook.Active() // a provider may never send an event that we have put together
+	rivals.RacesJobs, rivals.DuplicatesAtLimit = !t.declines(duty.Pair), !t.declines(duty.Limit) && !repeats
+	rivals.MayVary = !t.declines(duty.Pair) && !t.Target.Webhook.Active() // a provider may never send an event that we have put together
 	sent := request.Request{Path: t.request().Path, Body: string(t.request().Body)}
 	rivals.Varies = !rivals.Itself && rivals.MayVary && compete.CanVary(sent) && len(rivals.Usage.Totals) > 0
 	stock := t.stock(turn.Known, rivals.Usage)
-	raises := !repeats && t.owes(duty.Limit) && stock != (duty.Stock{}) && (t.owesAll() || !stock.Unproven)
+	raises := !repeats && t.owes(duty.Limit) && stock != (duty.Stock{})
 	if raises {
 		rivals.Stock = stock
 	}

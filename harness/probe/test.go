@@ -30,7 +30,6 @@ type Test struct {
 	Thorough  bool   // the user has asked for all stages
 	Scheduler bool   // see HasScheduler
 	WhyNoWait string // why no stage can wait on testbeds of its own; "" if one can
-	Competes  bool   // two different requests are raced too
 	Route     Route  // zero unless the test has several
 
 	Pool      *pool.Pool

@@ -31,7 +31,7 @@ func HasScheduler(t target.Target) bool {
 	dir, _ := filepath.Abs(t.WorkDir()) // without a working directory, the service does not start
 	folder := project.Project{Dir: dir} // an unsealed target has not read its project
 	runsOne := func(command []string) bool { return project.RunsScheduler(dir, command) }
-	return target.Has(t, target.Timers) && (folder.Scheduler() != "" || slices.ContainsFunc(t.CommandLines(), runsOne))
+	return folder.Scheduler() != "" || slices.ContainsFunc(t.CommandLines(), runsOne)
 }
 
 func (t *Test) hasTimers() bool { return !t.Target.Running() && (t.Thorough || t.Scheduler) }
@@ -45,7 +45,7 @@ func planTimers(t *Test) ([]Stage, error) {
 
 // hasOnlyOwnTimers reports whether the check has seen a timer in a project that shows no scheduler.
 func (t *Test) hasOnlyOwnTimers(known calibration.Calibration) bool {
-	return !t.hasTimers() && target.Has(t.Target, target.Timers) && known.Timers().FireWithin() > 0
+	return !t.hasTimers() && known.Timers().FireWithin() > 0
 }
 
 // UnplannedTimers returns the stage for such a timer.

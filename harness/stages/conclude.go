@@ -82,7 +82,7 @@ func (r *round) announce(t *turn) {
 	}
 	if r.o.Ended != nil && r.err == nil {
 		sofar.Stages = r.announced
-		r.err = r.o.Ended(reports.NewCombined(sofar))
+		r.err = r.o.Ended(reports.Combined(sofar))
 	} else if r.setup.route != nil || r.hasOpenStage(anyStage) { // otherwise the verdict follows at once
 		t.tellFinding(r.shared, r.o.Target.Accept)
 		r.user.tellQuestions(t)

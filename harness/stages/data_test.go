@@ -15,7 +15,7 @@ import (
 // Nothing connects to the address: the offer only changes the target.
 func TestOwnDataAreTakenOnlyIfTheUserChoosesThem(t *testing.T) {
 	t.Setenv("DATABASE_URL", "postgres://localhost/shop")
-	empty, err := target.Parse(filepath.Join(t.TempDir(), "idemstorm.yaml"), []byte("version: 3\nstart: {command: [server]}\nrequest: {path: /}"))
+	empty, err := target.Parse(filepath.Join(t.TempDir(), "idemstorm.yaml"), []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,7 @@ func TestATestBeginsAgainWithAStoreThatIsFoundLate(t *testing.T) {
 			}, passingProbe)
 			dir := t.TempDir()
 			file := filepath.Join(dir, "idemstorm.yaml")
-			if err := os.WriteFile(file, []byte("version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"), 0o600); err != nil {
+			if err := os.WriteFile(file, []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\n"), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			described, err := target.Load(file)

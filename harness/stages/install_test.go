@@ -26,7 +26,7 @@ func TestAllMissingServersGetOneQuestionBeforeAnythingStarts(t *testing.T) {
 		server := func(string) install.Server { return install.Server{Title: name, Programs: []string{name}, Brew: name} }
 		drivers.All = append(slices.Clip(drivers.All), store.Driver{Name: name, Server: server})
 	}
-	const file = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\nstores: {A_URL: alpha, B_URL: beta}"
+	const file = "version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\nstores: {A_URL: alpha, B_URL: beta}"
 	parsed, err := target.Parse("idemstorm.yaml", []byte(file))
 	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "brew"), nil, 0o700)); err != nil {
 		t.Fatal(err)

@@ -89,5 +89,5 @@ func clearResult(dir string) error {
 // saveResult writes test.json and the reports of the whole test.
 func saveResult(dir string, saved combined.Saved) error {
 	saved.Verdict = saved.Judge()
-	return errors.Join(saved.Save(dir), reports.NewCombined(saved.Result).Save(dir))
+	return errors.Join(saved.Save(dir), reports.Combined(saved.Result).Save(dir))
 }

@@ -16,7 +16,7 @@ func inTiers(ctx context.Context, c *clock, tell func(string), play func(combine
 	for _, tier := range combined.Tiers {
 		sofar, err = play(tier)
 		isStopped := ctx.Err() != nil || err != nil || c.isOver()
-		if line := reports.NewCombined(sofar).TierLine(tier); line != "" && !isStopped {
+		if line := reports.Combined(sofar).TierLine(tier); line != "" && !isStopped {
 			tell(line)
 		}
 	}

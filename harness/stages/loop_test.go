@@ -94,7 +94,7 @@ func TestTestbedsThatWouldShareSomethingTakeTurns(t *testing.T) {
 		"evidence: {file: {path: pay.log, key: key}}\n":   true,
 		"schema: {command: [migrate], each_time: true}\n": true,
 	} {
-		if got := isExclusive(testOf(t, "version: 4\n"+lines+server, Options{}).setup.o.Target); got != want {
+		if got := isExclusive(testOf(t, "version: 6\n"+lines+server, Options{}).setup.o.Target); got != want {
 			t.Errorf("%q: %t", lines, got)
 		}
 	}
@@ -122,7 +122,7 @@ func scriptRoutes(t *testing.T, do func(ctx context.Context, route string, turn 
 // runRoutes tests two routes of a service that nothing starts.
 func runRoutes(ctx context.Context, t *testing.T, o Options) combined.Result {
 	t.Helper()
-	const text = "version: 4\nurl: http://127.0.0.1:1\nevidence: {command: [\"true\"]}\nendpoints: {a: {path: /a}, b: {path: /b}}\n"
+	const text = "version: 6\nurl: http://127.0.0.1:1\nevidence: {command: [\"true\"]}\nendpoints: {a: {path: /a}, b: {path: /b}}\n"
 	o.Out = t.TempDir()
 	o.File = filepath.Join(o.Out, "idemstorm.yaml")
 	err := os.WriteFile(o.File, []byte(text), 0o600)
@@ -316,7 +316,7 @@ func TestOnlyAFindingWithoutARaceLeavesTheVariationsToRun(t *testing.T) {
 
 func TestARouteThatNeedsNoTestEndsWithItsCheck(t *testing.T) {
 	for needless, want := range map[bool]bool{true: false, false: true} {
-		s := testOf(t, "version: 4\n"+server, Options{}).setup
+		s := testOf(t, "version: 6\n"+server, Options{}).setup
 		s.route = &routeFile{of: &route{Route: combined.Route{Needless: needless}}}
 		r := &round{plan: s.plan, o: s.o, setup: s, user: &dialog{setup: s}, turns: make([]*turn, len(s.plan.stages)), last: math.MaxInt}
 		check := new(turn)

@@ -23,7 +23,7 @@ type Options struct {
 	Seed       uint64        // of the scenarios
 	Time       time.Duration // limit for the whole test; 0 gives each route RouteTime
 	All        bool          // go on after a stage has found doubled or lost work
-	Thorough   bool          // run all stages and crash points, also for a target file from version 4
+	Thorough   bool          // run all stages and crash points
 	Strict     bool          // a warning fails the test
 	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
 	Only, Skip []string      // names of stages
@@ -67,7 +67,7 @@ func (o Options) tell(line string) {
 // mayShortenSleeps needs the search, which ends with the race at the real speed.
 func (o Options) mayShortenSleeps() bool {
 	explores := !slices.Contains(o.Skip, "explore") && (len(o.Only) == 0 || slices.Contains(o.Only, "explore"))
-	return explores && !o.Thorough && target.Has(o.Target, target.ShortSleeps) && !o.Target.Running()
+	return explores && !o.Thorough && !o.Target.Running()
 }
 
 // depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
@@ -77,10 +77,8 @@ func (o Options) depth() combined.Depth {
 		return ""
 	case o.Thorough:
 		return combined.Thorough
-	case target.Has(o.Target, target.ShortTest):
-		return combined.Short
 	}
-	return ""
+	return combined.Short
 }
 
 func hasRoutes(t target.Target) bool { return t.Records() || t.RouteNames() != nil }

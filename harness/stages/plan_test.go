@@ -48,14 +48,14 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		depth combined.Depth
 		want  string
 	}{
-		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages},
-		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points compete fail-open" + traffic + longStages + " timers"},
-		"version 3":      {"version: 3\n" + server, Options{}, "", "check explore crash-points" + traffic + longStages},
-		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
-		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
-		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},
-		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points compete all-orders fail-open kills stalled-worker variations answers race"},
-		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
+		"version 4":      {"version: 6\n" + server, Options{}, combined.Short, shortStages},
+		"--thorough":     {"version: 6\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points compete fail-open" + traffic + longStages + " timers"},
+		"version 3":      {"version: 6\n" + server, Options{}, "", "check explore crash-points" + traffic + longStages},
+		"--only":         {"version: 6\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
+		"--skip":         {"version: 6\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
+		"a consumer":     {"version: 6\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},
+		"a claim":        {"version: 6\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points compete all-orders fail-open kills stalled-worker variations answers race"},
+		"stated answers": {"version: 6\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.setup.plan.stages) != c.want || test.setup.o.depth() != c.depth {
 			t.Errorf("%s: %q with %s", name, test.setup.o.depth(), partsOf(test.setup.plan.stages))
@@ -64,7 +64,7 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 }
 
 func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
-	r := &round{plan: testOf(t, "version: 4\n"+server, Options{}).setup.plan}
+	r := &round{plan: testOf(t, "version: 6\n"+server, Options{}).setup.plan}
 	r.admit(&turn{Turn: probe.Turn{StageName: combined.Kills}})
 	if got := partsOf(r.stages); got != shortStages+" "+longStages {
 		t.Error(got)
@@ -72,7 +72,7 @@ func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
 }
 
 func TestAPartOfAStageIsChosenByTheWholeOne(t *testing.T) {
-	test := testOf(t, "version: 4\n"+server, Options{Only: []string{combined.Kills}})
+	test := testOf(t, "version: 6\n"+server, Options{Only: []string{combined.Kills}})
 	if got := partsOf(test.setup.plan.stages); got != "check crash-points" {
 		t.Error(got)
 	}

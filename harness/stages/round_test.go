@@ -42,7 +42,7 @@ func scriptedWith(t *testing.T, lines string, o Options, do func(context.Context
 	}}}
 	o.Out, o.Parallel = t.TempDir(), 1
 	o.File = filepath.Join(o.Out, "idemstorm.yaml")
-	err := os.WriteFile(o.File, []byte("version: 3\n"+lines+server), 0o600)
+	err := os.WriteFile(o.File, []byte("version: 6\n"+lines+server), 0o600)
 	if err == nil {
 		o.Target, err = target.Load(o.File)
 	}
@@ -139,7 +139,7 @@ func TestAResultThatIsReadyIsFetchedAfterCtrlC(t *testing.T) {
 		return []probe.Stage{{Name: "open", Run: open}, {Name: "wait", Run: fetch, Ready: func() bool { return true }}}, nil
 	}}
 	onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, waits)
-	test := testOf(t, "version: 3\n"+server, Options{Out: t.TempDir(), Parallel: 1})
+	test := testOf(t, "version: 6\n"+server, Options{Out: t.TempDir(), Parallel: 1})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	interrupt = cancel

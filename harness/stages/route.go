@@ -48,7 +48,7 @@ func (r *routeTurn) plan(s *setup) (err error) {
 		return err
 	}
 	keyless := s.o.Target.Key.In == target.KeyInNone && !r.of.signed
-	r.MayRepeat = keyless && target.Has(s.o.Target, target.AsksAboutRepeats) && !r.of.In(s.o.Target.MustNotRepeat)
+	r.MayRepeat = keyless && !r.of.In(s.o.Target.MustNotRepeat)
 	if (r.of.mayBeIdle || r.of.onlySession) && (r.MayRepeat || r.of.kept.MayBeIgnored) {
 		r.Idle = func(does string) {
 			if !lacksSomething(s.o.Target) { // it may write to a store that the next round has

@@ -28,9 +28,8 @@ type routeFile struct {
 	own  string    // its target file, which takes its repairs
 	way  replayWay // zero for an endpoint
 
-	whole   target.Target     // of the user's file
-	renamed map[string]string // the names of all routes, by those of earlier releases
-	found   *foundFiles       // of all routes
+	whole target.Target // of the user's file
+	found *foundFiles   // of all routes
 }
 
 // prepare writes the target file of the route, and reads it.
@@ -51,7 +50,7 @@ func (r *routeFile) write() error {
 	if r.of.kept != nil {
 		text = withFields(text, r.way.fields)
 	}
-	err = os.WriteFile(r.own, target.ForRoute(text, r.of.settingsName(r.whole), r.whole.File()), 0o600)
+	err = os.WriteFile(r.own, target.ForRoute(text, r.of.Name, r.whole.File()), 0o600)
 	if lines := r.way.lines(); err == nil && len(lines) > 0 {
 		// The error would quote a secret. Without these lines, the replay differs and says so.
 		_ = preflight.Declare(r.own, lines...)
@@ -66,7 +65,6 @@ func (r *routeFile) write() error {
 func (r *routeFile) load(file string) (target.Target, error) {
 	own, err := target.Load(file)
 	if r != nil {
-		own.Accept = combined.Renamed(own.Accept, r.renamed)
 		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.whole.Start.Downloads
 		habit.PassPort(r.whole, own)
 	}
@@ -112,13 +110,13 @@ var notInFolders = regexp.MustCompile(`[^a-z0-9]+`)
 // planFiles gives each chosen route with a request its file. The main endpoint keeps the file and the folder of the test.
 func planFiles(o Options, all, chosen []*route, private string) (files []routeFile) {
 	raced, folders := map[[2]*route]*compete.Raced{}, map[string]bool{}
-	names, found := renamed(all), &foundFiles{}
+	found := &foundFiles{}
 	var restarts atomic.Pointer[route] // the first route that asks
 	for _, r := range chosen {
 		if r.NotTested != "" {
 			continue
 		}
-		f := routeFile{of: r, file: o.File, own: o.File, whole: o.Target, renamed: names, found: found}
+		f := routeFile{of: r, file: o.File, own: o.File, whole: o.Target, found: found}
 		f.Title, f.Twice = r.Title, r.twice
 		f.Stocks = r.stocks(o.Target, all)
 		f.OwesRestart = func() bool { return restarts.CompareAndSwap(nil, r) || restarts.Load() == r }

@@ -14,8 +14,7 @@ type board struct {
 	clock   *clock
 	publish func(combined.Result) // takes the result of all routes after each change
 
-	renamed       map[string]string // the names of routes, by those of earlier releases
-	inOtherShards int               // routes that other shards test
+	inOtherShards int // routes that other shards test
 
 	mu      sync.Mutex
 	routes  []combined.Route
@@ -72,7 +71,7 @@ func (b *board) join() combined.Result {
 	result := combined.Result{
 		Name: of.Name, Target: b.o.File, Accept: of.Accept, Budget: b.o.Time, Took: b.clock.took(), Depth: b.o.depth(),
 		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of), Routes: slices.Clone(b.routes),
-		Renamed: b.renamed, InOtherShards: b.inOtherShards,
+		InOtherShards: b.inOtherShards,
 	}
 	stages := 0
 	for _, own := range b.results {

@@ -44,10 +44,11 @@ func (l *routeLoop) run(ctx context.Context, publish func(combined.Result)) (res
 	if err != nil {
 		return s.notBegun(err), err
 	}
+	tellUnmatched(s.o, all)
 	files := planFiles(s.o, all, chosen, folder.Path)
 	s.source = sourceOf(s.o)
 	b := newBoard(s.o, l.clock, publish, chosen)
-	b.renamed, b.inOtherShards = renamed(all), inOtherShards
+	b.inOtherShards = inOtherShards
 	var turns []*routeTurn
 	for _, file := range files {
 		turns = append(turns, &routeTurn{routeFile: file, newTest: l.newTest, oneLine: s.plan.shared.OneLine, board: b})

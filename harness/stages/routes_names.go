@@ -2,43 +2,31 @@ package stages
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// Earlier releases numbered the operations of a route. This file lets target files with such names keep working.
-
-func (r *route) noteOtherNames(k *record.Kept) {
-	r.Former = result.JoinNames(slices.DeleteFunc(slices.Clone(k.Former), func(name string) bool { return name == k.Name })...)
-	r.Equal, r.EqualNames = k.Equal, result.JoinNames(k.EqualNames...)
-}
-
-// settingsName is the name under which the field routes has the settings of the route.
-func (r *route) settingsName(of target.Target) string {
-	for _, name := range append([]string{r.Name}, result.SplitNames(r.Former)...) {
-		if _, found := of.Routes[name]; found {
-			return name
+// tellUnmatched names each entry of the target file that means no recorded route, since it has no effect.
+func tellUnmatched(o Options, all []*route) {
+	t := o.Target
+	entries := map[string][]string{
+		"routes": slices.Sorted(maps.Keys(t.Routes)), "may_repeat": t.MayRepeat, "must_not_repeat": t.MustNotRepeat, "untested": t.Untested,
+	}
+	for _, a := range t.Accept {
+		entries["accept"] = slices.Concat(entries["accept"], a.Routes, a.Pair)
+	}
+	for _, field := range slices.Sorted(maps.Keys(entries)) {
+		for _, name := range entries[field] {
+			name = strings.TrimPrefix(name, "another ") // the second request of a pair
+			isMeant := func(r *route) bool { return r.Name == name || field != "routes" && r.In([]string{name}) }
+			if strings.Contains(name, " /") && !slices.ContainsFunc(all, isMeant) { // other names are duties or endpoints
+				o.tell(fmt.Sprintf("%s: %s: %q matches no route; write its name as this test prints it, or remove it", o.File, field, name))
+			}
 		}
 	}
-	return r.Name
-}
-
-// renamed has the name of each route by its former names, unless another route now has such a name.
-func renamed(all []*route) map[string]string {
-	names := map[string]string{}
-	for _, r := range all {
-		for _, former := range result.SplitNames(r.Former) {
-			names[former] = r.Name
-		}
-	}
-	for _, r := range all {
-		delete(names, r.Name)
-	}
-	return names
 }
 
 // tellEqual names the requests that a reader may miss in the list of routes.

@@ -2,6 +2,7 @@ package stages
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
@@ -20,7 +21,7 @@ func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {
 			}
 			if chosen[0] != only {
 				result := combined.Result{Routes: []combined.Route{chosen[0].Route}, InOtherShards: inOtherShards}
-				exits = append(exits, reports.NewCombined(result).Exit())
+				exits = append(exits, reports.Combined(result).Exit())
 			}
 		}
 		if !slices.Equal(exits, []int{want}) {
@@ -29,25 +30,17 @@ func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {
 	}
 }
 
-func TestANumberedNameStillMeansItsOperation(t *testing.T) {
-	paid := &route{Route: combined.Route{Name: "POST /a paid", Former: "POST /a"}}
-	sent := &route{Route: combined.Route{Name: "POST /a sent", Former: "POST /a #2"}}
-	all, second := []*route{paid, sent}, []string{"POST /a #2"}
-	for name, want := range map[string][]*route{"POST /a": all, "POST /a #2": {sent}, "POST /a paid": {paid}} {
-		chosen, _, err := choose(Options{Routes: []string{name}}, all)
-		if err != nil || !slices.Equal(chosen, want) {
-			t.Errorf("--route %s: %v, %v", name, chosen, err)
-		}
-	}
-	if got := sent.settingsName(target.Target{Routes: map[string]target.RouteSettings{second[0]: {}}}); got != second[0] {
-		t.Errorf("the settings are those of %s", got)
-	}
-	harms := []string{"doubled orders"}
-	whole := combined.Result{Renamed: renamed(all), Accept: []target.Accepted{
-		{Routes: second, Harms: harms}, {Pair: []string{"POST /a", "POST /a #2"}, Harms: harms},
+func TestEachEntryThatMatchesNoRouteIsNamed(t *testing.T) {
+	all := []*route{{Route: combined.Route{Name: "POST /a paid"}}, {Route: combined.Route{Name: "POST /a sent"}}}
+	var told []string
+	o := Options{File: "shop.yaml", Tell: func(line string) { told = append(told, line) }, Target: target.Target{
+		Routes:    map[string]target.RouteSettings{"POST /a #2": {}, "POST /a paid": {}},
+		MayRepeat: []string{"POST /a"}, Untested: []string{"pair", "PUT /b"},
+		Accept: []target.Accepted{{Pair: []string{"POST /a paid", "another POST /a paid"}}, {Routes: []string{"POST /a #3"}}},
 	}}
-	atPaid, atSent := whole.Of(paid.Route).Accept, whole.Of(sent.Route).Accept
-	if len(atPaid) != 1 || len(atSent) != 2 || !slices.Equal(atPaid[0].Pair, []string{paid.Name, sent.Name}) {
-		t.Errorf("%+v, %+v", atPaid, atSent)
+	tellUnmatched(o, all)
+	want := []string{`shop.yaml: accept: "POST /a #3"`, `shop.yaml: routes: "POST /a #2"`, `shop.yaml: untested: "PUT /b"`}
+	if !slices.EqualFunc(told, want, strings.HasPrefix) {
+		t.Errorf("%q", told)
 	}
 }

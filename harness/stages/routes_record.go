@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/process"
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/base/textfile"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/judge/replay"
@@ -101,12 +102,12 @@ func (r *recorder) record(ctx context.Context, names record.Names) (record.Recor
 func routeOf(s *setup, w requestWriter, file []byte, settings record.Settings) *route {
 	o, k := s.o, w.kept
 	r := &route{Route: combined.Route{Name: k.Name, Title: k.Name, Field: "routes"}, state: k.State, signed: k.Signer.Active()}
-	r.noteOtherNames(k)
+	r.Equal, r.EqualNames = k.Equal, result.JoinNames(k.EqualNames...)
 	fields, err := w.fields(k.Request, nil)
 	r.kept, r.replays = k, replaysOf(w, fields, settings)
 	var own target.Target
 	if err == nil {
-		own, err = parseRoute(o, withFields(file, fields), r.settingsName(o.Target))
+		own, err = parseRoute(o, withFields(file, fields), r.Name)
 	}
 	if err != nil {
 		r.NotTested = "its request cannot be sent again: " + s.plan.shared.OneLine(err)
@@ -125,7 +126,7 @@ func routeOf(s *setup, w requestWriter, file []byte, settings record.Settings) *
 		return func(yield func(target.Target) bool) {
 			for _, way := range ways {
 				fields, _ := w.fields(way, at.session) // it differs from the first only in some values
-				if aimed, err := parseRoute(o, withFields(file, fields), r.settingsName(o.Target)); err == nil && !yield(aimed) {
+				if aimed, err := parseRoute(o, withFields(file, fields), r.Name); err == nil && !yield(aimed) {
 					return
 				}
 			}

@@ -25,7 +25,7 @@ func TestTheFileOfARouteGetsTheSettingsOfTheTests(t *testing.T) {
 			fields: "request: {path: /orders}\n", settings: []record.Setting{{Name: "FIRST", Value: odd}, {Name: "SECOND", Value: odd}},
 			session: record.Session{{}}, inMemory: true,
 		}
-		err := os.WriteFile(turn.file, []byte("version: 4\n"+start+"record: npm test\n"), 0o600)
+		err := os.WriteFile(turn.file, []byte("version: 6\n"+start+"record: npm test\n"), 0o600)
 		if err == nil {
 			turn.whole, err = target.Load(turn.file)
 		}
@@ -47,7 +47,7 @@ func TestALaterRouteBeginsWithTheDatabaseFileThatAnotherHasFound(t *testing.T) {
 		}
 	}
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
-	must(os.WriteFile(file, []byte("version: 4\nstart: {command: [sh]}\nrecord: npm test\n"), 0o600))
+	must(os.WriteFile(file, []byte("version: 6\nstart: {command: [sh]}\nrecord: npm test\n"), 0o600))
 	whole, err := target.Load(file)
 	must(err)
 	found := &foundFiles{}
@@ -78,7 +78,7 @@ func TestAQuestionNamesNoFieldThatOnlyTheFileOfARouteHas(t *testing.T) {
 
 func TestARecordedRedirectIsASuccessOnlyToItsPage(t *testing.T) {
 	way := replayWay{redirect: redirectOf(&record.Kept{Status: 307, Redirect: "/orders/*"})}
-	own, err := target.Parse("a.yaml", []byte("version: 5\nstart: {command: [sh]}\nrequest: {path: /orders}\n"+way.lines()[0].Line()+"\n"))
+	own, err := target.Parse("a.yaml", []byte("version: 6\nstart: {command: [sh]}\nrequest: {path: /orders}\n"+way.lines()[0].Line()+"\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

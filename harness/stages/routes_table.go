@@ -80,7 +80,7 @@ func (b *board) pairsWith(i int) (stages []combined.Stage) {
 func (b *board) row(i int) string {
 	of := b.o.Target
 	own := b.results[i]
-	own.Routes, own.Renamed = b.routes, b.renamed
+	own.Routes = b.routes
 	own.Accept, own.MayRepeat, own.Declined = of.Accept, of.MayRepeat, of.Untested
 	own.Stages = slices.Clone(own.Stages)
 	if len(own.Stages) == 0 { // the route is not tested
@@ -91,6 +91,6 @@ func (b *board) row(i int) string {
 	}
 	own.Stages = append(b.pairsWith(i), own.Stages...)
 	var row strings.Builder
-	_ = reports.NewCombined(own).WriteLastStage(&row, terminal.Terminal{Width: 80}) // a builder takes all
+	_ = reports.Combined(own).WriteLastStage(&row, terminal.Terminal{Width: 80}) // a builder takes all
 	return of.Redactor().Text(strings.TrimSpace(row.String()))
 }

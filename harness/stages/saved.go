@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/probe"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -52,7 +53,7 @@ func rejudge(dir string, saved combined.Saved, f targetFile) Rejudged {
 	r := Rejudged{Result: saved.Result, Notes: f.notes(), Unread: f.missing, dir: dir, saved: saved}
 	r.Target, r.Stages = f.File, slices.Clone(saved.Stages)
 	r.MayRepeat, r.Declined = f.Now.MayRepeat, f.Now.Untested
-	r.Pending = f.edits.pending()
+	r.Pending, f.Answers.Guesses = f.edits.pending(), invariant.SavedGuesses(saved.Verdict.Assumed)
 	for i := range r.Stages {
 		s, answers := &r.Stages[i], f.Answers
 		if s.NotRun != "" {
@@ -97,5 +98,5 @@ func (r Rejudged) SaveReports() error {
 		saved.Verdict.Stages[i].Kind = r.saved.Verdict.Stages[i].Kind // a result that is missing now may come back
 		errs = append(errs, probe.SaveReports(s, r.folderOf(s)))
 	}
-	return errors.Join(append(errs, saved.Save(r.dir), reports.NewCombined(r.Result).Save(r.dir))...)
+	return errors.Join(append(errs, saved.Save(r.dir), reports.Combined(r.Result).Save(r.dir))...)
 }

@@ -167,9 +167,9 @@ func (s *setup) tellOfRoute(line string) {
 	s.o.tell(s.o.Target.Redactor().Text(line))
 }
 
-// openSummary returns a context whose testbeds give their notes to the block. Older target files keep their output.
+// openSummary returns a context whose testbeds give their notes to the block.
 func (s *setup) openSummary(ctx context.Context) context.Context {
-	if s.o.Tell == nil || !target.Has(s.o.Target, target.GuidedSetup) || s.o.Target.Running() {
+	if s.o.Tell == nil || s.o.Target.Running() {
 		return ctx
 	}
 	s.summary.open()

@@ -7,7 +7,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file shows the set-up in one block, when it has ended:
@@ -67,7 +66,7 @@ func (s *setupSummary) show(ctx context.Context, o Options, f *preflight.Failure
 		o.tell(service.Redact(of, b).String())
 		s.isOpen = false
 	}
-	if f != nil && f.Step != "" && f.Step != s.failedStep && (target.Has(of, target.GuidedSetup) || len(f.Tried)+len(f.Offers) > 0) {
+	if f != nil && f.Step != "" && f.Step != s.failedStep {
 		o.tell(describeFailure(*f).String())
 		s.failedStep = f.Step
 	}

@@ -83,7 +83,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	}
 	sofar.stop()
 	failed = errors.Join(failed, save(combined.Saved{Result: result, Source: s.source}), on.pool.Empty(ctx), awaitClosed(), on.postgres.Close())
-	return reports.NewCombined(result), s.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+	return reports.Combined(result), s.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
 }
 
 // run puts together the parts that the target needs. publish takes each result so far.

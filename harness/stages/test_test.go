@@ -8,7 +8,7 @@ import (
 )
 
 func TestStagesThatNeedAClientsKeyAreNoPartOfATestWithoutOne(t *testing.T) {
-	const file = "version: 2\nstart: {command: [serve]}\nrequest: {path: '/pay/{{unique}}'}\n"
+	const file = "version: 6\nstart: {command: [serve]}\nrequest: {path: '/pay/{{unique}}'}\n"
 	for more, want := range map[string]string{
 		"":                "check explore crash-points stalled-worker variations answers race mismatch in-flight",
 		"key: {in: none}": "check explore crash-points stalled-worker race in-flight",

@@ -66,7 +66,7 @@ func TestANewProbeRunsInATestAndIsJudgedAgainFromItsFacts(t *testing.T) {
 	onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, toyProbe)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusCreated) }))
 	defer server.Close()
-	running, err := target.Parse("idemstorm.yaml", []byte("version: 2\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}\nurl: "+server.URL))
+	running, err := target.Parse("idemstorm.yaml", []byte("version: 6\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}\nurl: "+server.URL))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestANewProbeRunsInATestAndIsJudgedAgainFromItsFacts(t *testing.T) {
 		t.Helper()
 		r, err := RejudgeAsRun(out)
 		var shown strings.Builder
-		err = errors.Join(err, reports.NewCombined(r.Result).WriteRejudged(&shown, terminal.Terminal{}, out, nil))
+		err = errors.Join(err, reports.Combined(r.Result).WriteRejudged(&shown, terminal.Terminal{}, out, nil))
 		if err != nil || r.Judge().Exit != exit || !strings.Contains(shown.String(), says) {
 			t.Errorf("%v, exit code %d:\n%s", err, r.Judge().Exit, &shown)
 		}

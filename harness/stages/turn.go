@@ -85,7 +85,7 @@ func (t *turn) take(ctx context.Context, stage probe.Stage, p *plan, o Options, 
 		t.err = err
 	}
 	t.Drafted, t.Without = o.Target.Reset.Drafted, target.BrokenCompanions(o.Target)
-	t.Warns = target.Has(o.Target, target.Warnings) && !o.Strict
+	t.Warns = !o.Strict
 	t.Stage = t.OrLeftOut()
 	t.exit, t.endsTest = t.Exit(o.Target.Accept), endsTest(o.Target.Accept, t.Stage)
 }

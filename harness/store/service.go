@@ -16,7 +16,6 @@ type Service struct {
 	MailClients *mailbox.Clients // takes what they show; may be nil
 	Ledger      *httpwire.Ledger // of all services of a testbed; nil if this one keeps its own evidence
 
-	Guess      bool // a header or field counts as its key if the name is like that of one
 	Undeclared bool // the target file does not name it, so no list says which of its calls count
 	AnyHost    bool // it stands for all hosts that nobody has described, and gives neutral answers
 	Companion  bool // it is the companion of its name

@@ -88,7 +88,7 @@ func (t Target) WantsSeal() bool {
 	if t.Sealed != nil {
 		return *t.Sealed
 	}
-	return Has(t, Seal) && !t.Running()
+	return !t.Running()
 }
 
 // CommandLines are the commands of the service that the file names.

@@ -28,17 +28,13 @@ type Answers struct {
 	Failed   []int `yaml:"failed"`
 }
 
-// meanings are the declarations of the file, and how its version reads the other answers.
+// meanings are the declarations of the file. The controls show what the other answers mean.
 func (t Target) meanings() contract.Meanings {
 	a := t.Answers
-	m := contract.Meanings{
-		Undeclared: contract.ByWords, Success: a.Success, Refusal: a.Refusal, TryAgain: a.TryAgain,
+	return contract.Meanings{
+		Undeclared: contract.ByControls, Success: a.Success, Refusal: a.Refusal, TryAgain: a.TryAgain,
 		VaryingHeaders: a.VaryingHeaders, ReplayedHeaders: a.ReplayedHeaders, SuccessOrError: a.SuccessOrError,
 	}
-	if Has(t, NoGuesses) {
-		m.Undeclared = contract.ByControls
-	}
-	return m
 }
 
 // validateMeanings refuses a declaration that matches every answer or none, or contradicts another.

@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 )
 
-const withoutAnswers = `version: 2
+const withoutAnswers = `version: 6
 url: [http://127.0.0.1:1]
 request: {path: /orders, body: '{}'}
 evidence: {http: {path: /orders, key: key}}

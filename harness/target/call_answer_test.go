@@ -18,7 +18,7 @@ func TestPlaceholdersInAnAnswerAreFilledFromTheCall(t *testing.T) {
 		{`{{call.other}}`, "a", `has \{\{call.other\}\}, but this call has none`, ""},
 		{`Dear {{ name }}, {{id}}`, "", `^Dear \{\{ name \}\}, ch_7$`, "calls.BANK.answers[0]: a placeholder is sent literally"},
 	} {
-		shop := parseShop(t, "version: 2\nrequest: {path: /pay}\ncalls: {BANK: {answers: [{request: 'POST /charges/{id}', "+
+		shop := parseShop(t, "version: 6\nrequest: {path: /pay}\ncalls: {BANK: {answers: [{request: 'POST /charges/{id}', "+
 			"headers: {Location: '/of/{{id}}'}, body: '"+c.body+"'}]}}")
 		r, w := httptest.NewRequest(http.MethodPost, "/charges/ch_7", strings.NewReader(`{"amount": 500}`)), httptest.NewRecorder()
 		r.Header.Set("Idempotency-Key", c.key)
@@ -40,7 +40,7 @@ func TestCustomersPayWhereStripeSendsEvents(t *testing.T) {
 		events + "calls: {S: {simulate: stripe}}":                       true,
 		events + "calls: {S: {simulate: stripe, customer_pays: false}}": false,
 	} {
-		shop := parseShop(t, "version: 2\nrequest: {path: /pay, body: {a: 1}}\n"+text)
+		shop := parseShop(t, "version: 6\nrequest: {path: /pay, body: {a: 1}}\n"+text)
 		if got := shop.Calls["S"].Handler().(simulation).account.CustomerPays; got != want {
 			t.Errorf("%s: %t", text, got)
 		}
@@ -48,7 +48,7 @@ func TestCustomersPayWhereStripeSendsEvents(t *testing.T) {
 }
 
 func TestTheSignedKeyIsThatOfItsHeader(t *testing.T) {
-	shop := parseShop(t, `version: 2
+	shop := parseShop(t, `version: 6
 request: {path: /events, body: {a: 1}}
 key: {header: Event-Id}
 webhook: {sender: hmac, secret: s, headers: {Sign: "{{signature}}"}, signs: "{{key}}.{{body}}"}`)

@@ -45,7 +45,7 @@ func TestStripeIsDeclaredOnlyForAnOperationWithOnePayment(t *testing.T) {
 	const pay = "POST /v1/payment_intents at api.stripe.com"
 	for want, calls := range map[string][][]string{"Stripe": {{pay}}, "": {{pay, pay}, {"POST /pay at bank.example"}, nil}} {
 		for _, execution := range calls {
-			shop, err := Parse("shop.yaml", []byte("version: 3\nstart: {command: [serve]}\nrequest: {path: /}"))
+			shop, err := Parse("shop.yaml", []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /}"))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestOnlyTheCallsOfAServiceWithMayBeLostMayBeLost(t *testing.T) {
-	const file = `version: 3
+	const file = `version: 6
 start: {command: [app]}
 request: {path: /events}
 calls:

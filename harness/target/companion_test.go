@@ -9,7 +9,7 @@ import (
 )
 
 func TestOnlyFoundCommandsGetTheVariablesOfTheStartCommand(t *testing.T) {
-	const file = `version: 4
+	const file = `version: 6
 start: {command: [env, QUEUE=orders, server]}
 request: {path: /orders}
 companions: [{name: worker, command: [work], found: %[1]v}]

@@ -5,17 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
 // AnswersPlace stands in not_compared for all answers.
 const AnswersPlace = "answers"
-
-// InComparison says whether a value is compared with serial behaviour: a column of a table, or a member of the answers.
-func (t Target) InComparison(table, column string) bool {
-	return !evidence.Declares(t.NotCompared, table+"."+column)
-}
 
 // SetupUsesUnique says whether the setup requests for a key create something that is named by {{unique}} or {{key}}.
 func (t Target) SetupUsesUnique() bool {

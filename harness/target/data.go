@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/base/variables"
 	"github.com/idemstorm/idemstorm/harness/sandbox/seal"
 )
 
@@ -17,9 +16,6 @@ func (t Target) validateData() error {
 	for i, entry := range t.Data {
 		if strings.TrimSpace(entry) == "" {
 			return fmt.Errorf("data[%d]: it is empty; write dev, the URL of a store, or the path of a dump", i)
-		}
-		if t.variables == nil && variables.Reference.MatchString(entry) {
-			return fmt.Errorf("data[%d]: this file takes no password from a variable; write version: 2 or an env_file", i)
 		}
 	}
 	return nil

@@ -109,7 +109,7 @@ func (t *Target) completeDialled() error {
 	}
 	if t.dials(KindMail) {
 		t.Mail = t.Mail.Dialled()
-		if !Has(*t, AsksAboutRepeats) || t.Mail.Service() != mailbox.Nameless { // otherwise the test asks when a mail is lost
+		if t.Mail.Service() != mailbox.Nameless { // otherwise the test asks when a mail is lost
 			t.Mail.MayBe = cmp.Or(t.Mail.MayBe, mailbox.Lost)
 		}
 	}

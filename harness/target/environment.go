@@ -22,40 +22,29 @@ func (t Target) EnvironmentValues() []string {
 // Warnings name what is valid in the file, but is unlikely to do what its author meant. Each is one line with its place.
 func (t Target) Warnings() []string { return t.warnings }
 
-// decode reads the fields of a file. Version 1 had no variables, so there ${NAME} stays as it is, unless env_file asks for them.
+// decode reads the fields of a file, as those of the newest version.
 func decode(name, origin string, data []byte) (t Target, err error) {
-	var head struct {
-		Version int    `yaml:"version"`
-		EnvFile string `yaml:"env_file"`
-	}
+	var head fileHead
 	if err := specfile.Peek(name, data, &head); err != nil {
 		return t, err
 	}
 	if err := specfile.Refuse(name, data, Version); err != nil {
 		return t, err
 	}
-	var set *variables.Set
+	set := new(variables.Set)
 	if head.EnvFile != "" {
 		if set, err = variables.FromFile(Target{file: origin, given: name}.path(head.EnvFile)); err != nil {
 			return t, specfile.Place(name, data, fileError("env_file", err))
 		}
-	} else if Variables.IsIn(head.Version) {
-		set = new(variables.Set)
 	}
-	var doubts []error
+	older := newMigration(head)
 	err = specfile.DecodeExpanded(name, data, &t, func(field, text string) (string, error) {
-		if set != nil {
-			return set.Expand(text)
-		}
-		if m := variables.Reference.FindStringSubmatch(text); m != nil {
-			doubts = append(doubts, fmt.Errorf("%s: ${%s} is sent literally; to take it from the environment, write version: 2 or an env_file", field, m[1]))
-		}
-		return text, nil
+		return set.Expand(older.text(field, text))
 	})
-	if t.variables = set; err != nil {
+	if t.variables, t.Version = set, Version; err != nil {
 		return t, t.hideValues(err)
 	}
-	doubts = append(doubts, t.doubts()...)
+	doubts := append(older.doubts, t.doubts()...)
 	for _, doubt := range doubts[:min(len(doubts), maxWarnings)] {
 		t.warnings = append(t.warnings, specfile.Place(name, data, doubt).Error())
 	}

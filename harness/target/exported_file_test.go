@@ -33,7 +33,7 @@ func exportOf(t *testing.T, text string) (exported string, values map[string]str
 }
 
 func TestAnExportedTargetFileWithoutSecretsOnlyLosesItsData(t *testing.T) {
-	const kept = `version: 5
+	const kept = `version: 6
 start:
   command: node server.js   # gets PORT
   env: {DB_PASSWORD: "{{database_password}}", API_TOKEN: "${OFFICE}", MODE: fast}
@@ -48,7 +48,7 @@ listen: true
 }
 
 func TestAnExportedTargetFileHasVariablesForItsSecrets(t *testing.T) {
-	got, values, copied := exportOf(t, `version: 5
+	got, values, copied := exportOf(t, `version: 6
 start:
   command: [echo, "--password=Made-up-77", "it's"]
   env: {ADMIN_KEY: Made7up7Admin7x8Kq2, FEED: "https://shop:Made-up-78@localhost/{{port}}", COPY: Made7up7Office7q2Zr8}

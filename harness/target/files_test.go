@@ -10,7 +10,7 @@ import (
 )
 
 func withStart(start string) (Target, error) {
-	return Parse("a.yaml", []byte("version: 2\nrequest: {path: /}\nstart: "+start))
+	return Parse("a.yaml", []byte("version: 6\nrequest: {path: /}\nstart: "+start))
 }
 
 func TestEachProcessGetsItsOwnFilesAndTheVariablesOfTheService(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 )
 
 func TestAMessageWithAMistakeIsRefusedByItsOwnField(t *testing.T) {
-	const start, good = "version: 2\nstart: {command: [worker]}\n", `message: {queue: q, body: {id: "{{key}}"}}`
+	const start, good = "version: 6\nstart: {command: [worker]}\n", `message: {queue: q, body: {id: "{{key}}"}}`
 	for text, want := range map[string]string{
 		good: "",
 		`message: {queue: q, body: {n: 1}, id: "{{key}}"}`:              "",

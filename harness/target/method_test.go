@@ -3,7 +3,7 @@ package target
 import "testing"
 
 func TestAMethodIsReadInAnyCase(t *testing.T) {
-	const common = `version: 4
+	const common = `version: 6
 start: {command: serve}
 reset: {request: {method: delete, path: /all}}
 setup: [{request: {method: get, path: /cart}}]

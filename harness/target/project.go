@@ -64,7 +64,7 @@ func (t *Target) readProject() error {
 	}
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
-		if Has(*t, Seal) && !t.Running() { // it has declined the seal
+		if !t.Running() { // it has declined the seal
 			t.noteNotRun(project.Read(t.WorkDir(), project.Environ(t.Start.Command)))
 		}
 		return nil

@@ -101,10 +101,6 @@ func (t Target) UsesSQL() bool {
 	return seen || hasSchema || namesServer || hasQueries || !hasStore && !t.UsesRedis() && !t.UsesDataDir()
 }
 
-// WantsSCRAM says whether PostgreSQL should ask for SCRAM. Files of version 1 were written for a server that asks for
-// MD5, and keep it unless they require the other.
-func (t Target) WantsSCRAM() bool { return Has(t, OwnRole) || t.usesPlaceholder("scram-sha-256") }
-
 // UsesMySQL says whether the service keeps data in MySQL.
 func (t Target) UsesMySQL() bool {
 	return t.MySQL != (MySQL{}) || t.dials(kindMySQL) || t.usesPlaceholder("{{mysql_")
@@ -259,14 +255,6 @@ func (r *Replica) URL() string { return r.launched.URL() }
 
 // IsChild is for the harness itself. It says whether Idemstorm starts the process. The methods below need that.
 func (r *Replica) IsChild() bool { return r.child != nil }
-
-// RestartExited restarts the process if it has exited by itself, as a supervisor does.
-func (r *Replica) RestartExited(ctx context.Context) (restarted bool, err error) {
-	if r.Running() {
-		return false, nil
-	}
-	return true, r.Start(ctx)
-}
 
 // KeepDown sets whether nobody but the caller may start the process again if it ends.
 func (r *Replica) KeepDown(keep bool) { r.down.Store(keep) }

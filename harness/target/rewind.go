@@ -18,7 +18,7 @@ func (t Target) RenewedBy(w renewal.Way) Target {
 }
 
 // MayRewind reports whether a test may put the data back between operations.
-func (t Target) MayRewind() bool { return (Has(t, Rewinds) || t.Rewind != "") && t.whyNoRewind() == "" }
+func (t Target) MayRewind() bool { return t.whyNoRewind() == "" }
 
 // whyNoRewind names what no checkpoint can put back; "" if there is nothing.
 func (t Target) whyNoRewind() string {

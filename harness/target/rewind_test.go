@@ -12,12 +12,10 @@ import (
 func TestOnlyAFileThatCanRewindMayRepeatOneRequest(t *testing.T) {
 	const started, running = "start: {command: [serve]}\n", "url: [http://127.0.0.1:1]\n"
 	for lines, want := range map[string]string{
-		"version: 4\n" + started:                 "<nil>",
-		"version: 3\nrewind: stores\n" + started: "<nil>",
-		"version: 3\n" + started:                 "nothing tells one operation from the next",
-		"version: 4\n" + running:                 "nothing tells one operation from the next",
-		"version: 4\nrewind: stores\n" + running: "its data are not the test's own",
-		"version: 4\nrewind: all\n" + started:    "write stores or processes",
+		"version: 6\n" + started:                 "<nil>",
+		"version: 6\n" + running:                 "nothing tells one operation from the next",
+		"version: 6\nrewind: stores\n" + running: "its data are not the test's own",
+		"version: 6\nrewind: all\n" + started:    "write stores or processes",
 	} {
 		_, err := target.Parse("idemstorm.yaml", []byte(lines+"request: {path: /invoices/7/refund}\nkey: {in: none}\n"))
 		if !strings.Contains(fmt.Sprint(err), want) {
@@ -27,7 +25,7 @@ func TestOnlyAFileThatCanRewindMayRepeatOneRequest(t *testing.T) {
 }
 
 func TestIdenticalOperationsSendTheGivenBytes(t *testing.T) {
-	parsed, err := target.Parse("idemstorm.yaml", []byte("version: 4\nstart: {command: [serve]}\n"+
+	parsed, err := target.Parse("idemstorm.yaml", []byte("version: 6\nstart: {command: [serve]}\n"+
 		`request: {path: /hook, body: '{ "id":"{{key}}",  "n": 1 }'}`+"\nkey: {in: body, name: id, value: evt_1}\n"))
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-const withEndpoints = `version: 4
+const withEndpoints = `version: 6
 start: {command: serve}
 main: order
 endpoints:
@@ -33,7 +33,7 @@ func TestEachEndpointHasItsOwnSettings(t *testing.T) {
 }
 
 func TestAFileWithRoutesIsRefusedWithItsField(t *testing.T) {
-	const start = "version: 4\nstart: {command: serve}\n"
+	const start = "version: 6\nstart: {command: serve}\n"
 	for text, want := range map[string]string{
 		strings.Replace(withEndpoints, "save: {invoice: id}", "save: {bill: id}", 1): "invoice",
 		start + "record: npm test\nrequest: {path: /orders}\n":                       "record: its command sends the requests",
@@ -46,7 +46,7 @@ func TestAFileWithRoutesIsRefusedWithItsField(t *testing.T) {
 }
 
 func TestAnEndpointThatRefusesARepeatWithoutAKeyIsKnownByItsRequest(t *testing.T) {
-	const file = "version: 3\nstart: {command: serve}\nendpoints: {close: {path: '/close/{{unique}}', no_key: true}}\n"
+	const file = "version: 6\nstart: {command: serve}\nendpoints: {close: {path: '/close/{{unique}}', no_key: true}}\n"
 	for lines, want := range map[string]bool{"": false, "contract: {replay: {does: refuses, status: [409]}}\n": true} {
 		got, err := target.Parse("idemstorm.yaml", []byte(file+lines))
 		if err != nil || got.Key.In == target.KeyInNone != want || got.AllEndpoints()[0].NoKey == want {
@@ -58,7 +58,7 @@ func TestAnEndpointThatRefusesARepeatWithoutAKeyIsKnownByItsRequest(t *testing.T
 func TestTheWordThatBeginsAPathIsNoSecret(t *testing.T) {
 	t.Setenv("ROUTE", "bookings")
 	t.Setenv("HOOK", "sesameopens")
-	got, err := target.Parse("idemstorm.yaml", []byte("version: 3\nstart: {command: serve}\nrequest: {path: '/${ROUTE}/${HOOK}'}\n"))
+	got, err := target.Parse("idemstorm.yaml", []byte("version: 6\nstart: {command: serve}\nrequest: {path: '/${ROUTE}/${HOOK}'}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

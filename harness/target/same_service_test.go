@@ -8,7 +8,7 @@ import (
 
 func TestOnlyWhatIsSentAndJudgedMayDifferInOneService(t *testing.T) {
 	parse := func(lines string) target.Target {
-		const common = "version: 4\ncalls: {BANK_URL: {answers: [{request: POST /pay}]}}\nmail: {env: SMTP_URL, may_be: lost}\n"
+		const common = "version: 6\ncalls: {BANK_URL: {answers: [{request: POST /pay}]}}\nmail: {env: SMTP_URL, may_be: lost}\n"
 		parsed, err := target.Parse("idemstorm.yaml", []byte(common+lines))
 		if err != nil {
 			t.Fatal(err)

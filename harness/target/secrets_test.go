@@ -16,7 +16,7 @@ func TestSecretsAreKnownByWhereTheyComeFrom(t *testing.T) {
 	if err := os.MkdirAll(dir, 0o755); err != nil || os.WriteFile(filepath.Join(dir, "test.env"), []byte(env), 0o600) != nil {
 		t.Fatal("cannot write the env file:", err)
 	}
-	loaded, err := Parse(filepath.Join(dir, "idemstorm.yaml"), []byte(`version: 2
+	loaded, err := Parse(filepath.Join(dir, "idemstorm.yaml"), []byte(`version: 6
 env_file: test.env
 start: {command: [serve], env: {A: planted0start, MODE: check-then-insert-2}}
 setup: [{request: {path: "/login?t=planted-setup-1", headers: {X-A: planted-setup-2}}}]

@@ -12,7 +12,7 @@ import (
 func TestRecordedServerActionsGetOneKeyUnlessTheProjectHasItsOwn(t *testing.T) {
 	t.Setenv(ServerActionsKey, "")
 	dir := t.TempDir()
-	service, err := Parse(filepath.Join(dir, "a.yaml"), []byte("version: 5\nlisten: true\nstart: {command: npm start}\n"))
+	service, err := Parse(filepath.Join(dir, "a.yaml"), []byte("version: 6\nlisten: true\nstart: {command: npm start}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

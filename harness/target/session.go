@@ -28,11 +28,6 @@ func (t Target) actsAsBrowser() bool {
 	})
 }
 
-// keepsCookies is false for the files of earlier releases, whose requests must stay as they were.
-func (t Target) keepsCookies() bool {
-	return len(t.Setup) > 0 && (Has(t, Cookies) || t.actsAsBrowser())
-}
-
 // withCookies adds the cookies that setup requests have received to the filled headers of a request.
 func (e *Endpoint) withCookies(filled, user map[string]string, v Values) map[string]string {
 	if len(v.Saved) == 0 {

@@ -109,9 +109,6 @@ func (t Target) WithEnv(env map[string]string) (Target, error) {
 	return t, t.validateStart()
 }
 
-// Variant is the name of the broken version of the server; "" is the server itself.
-func (t Target) Variant() string { return t.variant }
-
 // settingArgs returns the command line arguments for the settings of the scenario.
 func (t Target) settingArgs() (words []string) {
 	s := t.settings

@@ -16,7 +16,7 @@ func TestWithTwoSQLServersTheSchemaGoesToThatOfItsDialect(t *testing.T) {
 		{"id int)", "mysql://b:3306/x", true},
 	} {
 		t.Setenv("DATABASE_URL", c.url)
-		text := `{version: 5, start: {command: [sh]}, request: {path: /}, stores: {"a:5432": postgres, "b:3306": mysql},
+		text := `{version: 6, start: {command: [sh]}, request: {path: /}, stores: {"a:5432": postgres, "b:3306": mysql},
   schema: {sql: "CREATE TABLE t (` + c.columns + `"}}`
 		parsed, err := Parse(filepath.Join(t.TempDir(), "idemstorm.yaml"), []byte(text))
 		if err != nil || SQLRunsInMySQL(parsed) != c.inMySQL {

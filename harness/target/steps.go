@@ -142,7 +142,7 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 	t.Redactor().Learn([]any{body, answer.Header})
 	shown := strings.TrimSpace(fmt.Sprintf("%d %.160s", answer.StatusCode, strings.Join(strings.Fields(history.Text(t.Redactor().JSON(body))), " ")))
 	// A form may answer with a cookie and another page.
-	redirects := t.keepsCookies() && (answer.StatusCode == http.StatusFound || answer.StatusCode == http.StatusSeeOther)
+	redirects := len(t.Setup) > 0 && (answer.StatusCode == http.StatusFound || answer.StatusCode == http.StatusSeeOther)
 	for _, from := range s.Save {
 		redirects = redirects || savedHeader.MatchString(from) && answer.StatusCode/100 == 3
 	}
@@ -156,7 +156,7 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 		}
 		return nil, fmt.Errorf("setup[%d].request: %s %s was answered %s; check %s", place, s.Request.method(), s.Request.Path, shown, cure)
 	}
-	if t.keepsCookies() {
+	if len(t.Setup) > 0 {
 		browser.Jar(values).Keep(answer.Cookies(), requestedURL(answer).Path, time.Now())
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Save)) {

@@ -27,7 +27,7 @@ import (
 
 // Target is a target file. idemstorm help target-file explains each field by an example.
 type Target struct {
-	Version int      `yaml:"version,omitempty"` // version of the file format; default 1
+	Version int      `yaml:"version,omitempty"` // version of the file format; default: the newest one
 	Name    string   `yaml:"name"`
 	URL     []string `yaml:"url"` // base URLs of a service that runs already, instead of start
 
@@ -94,11 +94,11 @@ type Target struct {
 	SafeTriggers   []string `yaml:"safe_triggers"` // explore: deferred triggers that are also right if two transactions commit at the same time
 	Reduction      bool     `yaml:"reduction"`     // explore: transactions are READ COMMITTED, and requests meet only in this database
 
-	Rewind string `yaml:"rewind"` // what goes back to its first state before each operation: stores, or processes too; default: from version 4, what an experiment shows to be needed
+	Rewind string `yaml:"rewind"` // what goes back to its first state before each operation: stores, or processes too; default: what an experiment shows to be needed
 
 	Redact []string `yaml:"redact"` // more names of members, columns, headers and parameters whose values stay out of all output
 
-	Sealed *bool    `yaml:"sealed"` // the service runs in a network of its own, in which the test answers; default: true from version 3
+	Sealed *bool    `yaml:"sealed"` // the service runs in a network of its own, in which the test answers; default true
 	Allow  []string `yaml:"allow"`  // what the service may connect to outside the test: host:port, a host, the path of a socket, a file or a folder, or the variable that holds the address
 
 	CAFiles []string `yaml:"ca_files"` // files of certificate authorities that the service reads, or folders with such, which Idemstorm does not find by itself
@@ -128,7 +128,7 @@ type Target struct {
 	settings      Settings // what the scenario asks of the server; see With
 	variant       string
 
-	variables *variables.Set // nil if ${NAME} is plain text in this file
+	variables *variables.Set // nil for a target without a file
 	warnings  []string
 
 	project          project.Project
@@ -325,7 +325,7 @@ func (t Target) Complete(name string) (Target, error) {
 	for _, e := range t.fileEndpoints() {
 		headers = append(headers, e.Headers)
 	}
-	t.fillsHeaders = t.keepsCookies() || slices.ContainsFunc(headers, func(h map[string]string) bool {
+	t.fillsHeaders = len(t.Setup) > 0 || slices.ContainsFunc(headers, func(h map[string]string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(h)), func(value string) bool {
 			if len(t.Seed.Command) > 0 {
 				value = strings.ReplaceAll(value, "{{token}}", "") // the user's token, which all requests of the user have

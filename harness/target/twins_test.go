@@ -6,7 +6,7 @@ func TestOnlyAFoundWorkerWithoutANumberGetsATwin(t *testing.T) {
 	for fields, hasTwin := range map[string]bool{
 		"found: true": true, "found: true, replicas: 2": false, "found: true, replicas: 1": false, "found: false": false,
 	} {
-		described, err := Parse("idemstorm.yaml", []byte("version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"+
+		described, err := Parse("idemstorm.yaml", []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\n"+
 			"companions: [{name: clock, command: [tick], "+fields+"}]\n"))
 		if err != nil {
 			t.Fatal(err)

@@ -99,17 +99,6 @@ func (b *Testbed) EventsOf(call httpwire.Exchange, saved map[string]string, paid
 	return b.Target.EventsOf(call, handler, saved, paid)
 }
 
-// ForgetCallKeys lets the simulated services forget their keys. It belongs to putting the stores back: after that, the
-// target may make the same keys again, such as order-1.
-func (b *Testbed) ForgetCallKeys() {
-	for _, s := range store.Having[store.Simulator](&b.attached) {
-		s.ForgetKeys()
-	}
-	if b.Provider != nil {
-		b.Provider.ForgetKeys()
-	}
-}
-
 // services are the other services that the target calls. Faults strike all of them alike.
 type services []fault.Provider
 

@@ -14,6 +14,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/idemstorm/idemstorm/harness/store"
+	mysqlstore "github.com/idemstorm/idemstorm/harness/store/mysql"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -26,7 +27,7 @@ func withBothServers(t *testing.T, schema string) (_ *Testbed, told string) {
   aside: {image: postgres, command: -c default_transaction_isolation=serializable}
   main: {image: postgres, command: -c "default_transaction_isolation=repeatable read" -c fsync=off}
   old: {image: "mariadb:10", command: --transaction-isolation=READ-COMMITTED --collation-server=utf8mb4_bin}`)},
-		"idemstorm.yaml": {Data: []byte(`{version: 5, start: {command: [sh]}, request: {path: /},
+		"idemstorm.yaml": {Data: []byte(`{version: 6, start: {command: [sh]}, request: {path: /},
   stores: {"main:5432": postgres, "old:3306": {kind: mysql, database: shop}}, schema: {sql: "` + schema + `"}}`)},
 	})
 	of, invalid := target.Load(filepath.Join(dir, "idemstorm.yaml"))
@@ -45,10 +46,11 @@ func withBothServers(t *testing.T, schema string) (_ *Testbed, told string) {
 func TestEachSQLServerGetsItsOwnSettingsAndSchema(t *testing.T) {
 	t.Parallel()
 	b, told := withBothServers(t, "CREATE TABLE orders (id serial, body jsonb)")
+	mysql := store.Having[*mysqlstore.Store](b.Attached())[0].Server
 	for _, c := range []struct{ driver, dsn, query, want string }{
 		{"pgx", b.EvidenceDSN(), "SELECT count(*), current_setting('transaction_isolation') FROM orders", "repeatable read"},
-		{"mysql", b.MySQL.DSN(b.MySQL.Addr()), "SHOW VARIABLES LIKE 't%isolation'", "READ-COMMITTED"},
-		{"mysql", b.MySQL.DSN(b.MySQL.Addr()), "SHOW VARIABLES LIKE 'collation_database'", "utf8mb4_bin"},
+		{"mysql", mysql.DSN(mysql.Addr()), "SHOW VARIABLES LIKE 't%isolation'", "READ-COMMITTED"},
+		{"mysql", mysql.DSN(mysql.Addr()), "SHOW VARIABLES LIKE 'collation_database'", "utf8mb4_bin"},
 	} {
 		db, err := sql.Open(c.driver, c.dsn)
 		if err != nil {

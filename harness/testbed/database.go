@@ -66,7 +66,7 @@ func (b *Testbed) createDatabase(ctx context.Context, spec store.Spec) (_ store.
 		return nil, err
 	}
 	b.created.Store(&d)
-	if d.Cluster != nil && b.served().WantsSCRAM() {
+	if d.Cluster != nil {
 		if err := d.Cluster.UseSCRAM(ctx); err != nil {
 			return nil, err
 		}
@@ -213,8 +213,7 @@ func passwordOf(dsn string) (password string) {
 	return password
 }
 
-// OpenPath opens a proxy to the database for an actor, from 1, and returns the URL that leads through it. The caller closes the proxy, unless it
-// is added to Paths.
+// OpenPath opens a proxy to the database for an actor, from 1, and returns the URL that leads through it. The caller closes the proxy.
 func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy, dsn string, err error) {
 	if !b.served().Running() {
 		if _, err := b.NeedDatabase(ctx); err != nil {
@@ -258,4 +257,17 @@ func (b *Testbed) binDirOf(n *store.Named) string {
 		return cluster.BinDir()
 	}
 	return b.servers[n.Driver.Name].BinDir
+}
+
+// OpenSidePath is OpenPath for an actor beside the servers, such as a maintenance command. Faults strike its path like
+// that of a server with the number process, and the testbed closes it.
+func (b *Testbed) OpenSidePath(ctx context.Context, actor, process int) (_ *store.Route, dsn string, _ error) {
+	proxy, dsn, err := b.OpenPath(ctx, actor)
+	if err != nil {
+		return nil, "", err
+	}
+	to := store.Having[*pgstore.Store](&b.attached)[0]
+	route := &store.Route{Path: to.PathOf(proxy), To: &store.Named{Driver: pgstore.Driver, Store: to}, Process: process}
+	b.sidePaths = append(b.sidePaths, route)
+	return route, dsn, nil
 }

@@ -152,7 +152,7 @@ func (b *Testbed) faultPaths() (paths []fault.Path, companions []fault.Worker) {
 		if r.Link() == nil || r.Process == 0 || i >= len(companions) || b.staysUp(r.To) {
 			continue
 		}
-		p := faultPath(r)
+		p := fault.Path{Target: partOf(r.To), Replica: r.Process, Route: r}
 		if i >= 0 {
 			if p.Replica = companions[i].Number; r.To == b.SQLStore() {
 				companions[i].Path = p
@@ -160,6 +160,8 @@ func (b *Testbed) faultPaths() (paths []fault.Path, companions []fault.Worker) {
 		}
 		paths = append(paths, p)
 	}
-	added := slices.DeleteFunc(slices.Clone(b.Paths), func(p fault.Path) bool { return p.Route != nil })
-	return append(paths, added...), companions
+	for _, r := range b.sidePaths {
+		paths = append(paths, fault.Path{Target: fault.Database, Replica: r.Process, Route: r})
+	}
+	return paths, companions
 }

@@ -10,6 +10,7 @@ import (
 	mysqlstore "github.com/idemstorm/idemstorm/harness/store/mysql"
 	pgstore "github.com/idemstorm/idemstorm/harness/store/postgres"
 	redisstore "github.com/idemstorm/idemstorm/harness/store/redis"
+	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -45,11 +46,12 @@ func (b *Testbed) startMySQL(ctx context.Context) error {
 	if !b.served().UsesMySQL() {
 		return nil
 	}
-	if _, err := b.StoreOf(ctx, mysqlstore.Driver); err != nil {
+	started, err := b.StoreOf(ctx, mysqlstore.Driver)
+	if err != nil {
 		return err
 	}
-	b.publish()
-	b.addresses.MySQL = b.MySQL.URL(b.MySQL.Addr())
+	server := store.As[*mysqlstore.Store](started).Server
+	b.addresses.MySQL = server.URL(server.Addr())
 	return nil
 }
 
@@ -61,8 +63,7 @@ func (b *Testbed) startRedis(ctx context.Context) error {
 	if _, err := b.StoreOf(ctx, redisstore.Driver); err != nil {
 		return err
 	}
-	b.publish()
-	b.addresses.Redis = b.Redis.Addr()
+	b.addresses.Redis = b.redisServer().Addr()
 	return nil
 }
 
@@ -97,4 +98,15 @@ func (b *Testbed) needSQLStore(ctx context.Context) (*store.Named, error) {
 		return to, nil
 	}
 	return b.StoreOf(ctx, pgstore.Driver)
+}
+
+// redisServer is that of the field redis; nil if the testbed has started none.
+func (b *Testbed) redisServer() (server *redis.Server) {
+	if s := store.As[*redisstore.Store](b.attached.Find(redisstore.Driver.Name)); s != nil {
+		return s.Server
+	}
+	for _, s := range store.Having[*redisstore.Store](&b.attached) {
+		server = s.Server
+	}
+	return server
 }

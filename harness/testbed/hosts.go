@@ -35,7 +35,7 @@ func (b *Testbed) connectUndeclared(ctx context.Context, process int) (err error
 		_, err = b.connectService(ctx, stripe.Host, process, func(s *store.Service) { s.Call, s.Undeclared = call, true })
 	}
 	if err == nil {
-		_, err = b.connectService(ctx, otherHosts, process, func(s *store.Service) { s.Guess, s.Undeclared, s.AnyHost = false, true, true })
+		_, err = b.connectService(ctx, otherHosts, process, func(s *store.Service) { s.Undeclared, s.AnyHost = true, true })
 	}
 	return err
 }

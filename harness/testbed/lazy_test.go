@@ -23,7 +23,7 @@ func TestPostgreSQLStartsOnlyIfAServiceWithOtherStoresConnectsToIt(t *testing.T)
 		}
 	}
 	file := filepath.Join(dir, "idemstorm.yaml")
-	must(os.WriteFile(file, []byte("version: 2\nstart: {command: ['true']}\nrequest: {path: /pay}\nstores: {QUEUE_URL: sqs}\n"), 0o600))
+	must(os.WriteFile(file, []byte("version: 6\nstart: {command: ['true']}\nrequest: {path: /pay}\nstores: {QUEUE_URL: sqs}\n"), 0o600))
 	service, err := target.Load(file)
 	must(err)
 	server, err := OpenPostgres(ctx, PostgresOptions{Fast: true})

@@ -54,7 +54,7 @@ func (b *Testbed) takeLines(ctx context.Context, next target.Target) error {
 	if err := b.startRedis(ctx); err != nil {
 		return err
 	}
-	defer b.publish()
+	defer func() { b.Database = b.database() }()
 	for process := -len(b.Companions); process <= len(b.Replicas); process++ { // some have not dialled it yet
 		if err := b.connectAll(ctx, process, new(b.addresses)); err != nil {
 			return err

@@ -23,7 +23,7 @@ func (b *Testbed) connectCompanions(ctx context.Context, process int) error {
 		if !b.Sealed() || c.Every != "" {
 			continue
 		}
-		own := func(s *store.Service) { s.Guess, s.Undeclared, s.Companion = false, true, true }
+		own := func(s *store.Service) { s.Undeclared, s.Companion = true, true }
 		if _, err := b.connectService(ctx, c.Name, process, own); err != nil {
 			return err
 		}

@@ -9,17 +9,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/store/capture"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
 
 // listRealFiles notes the state of the repository, so that Close can name what a service without a view has changed.
-// It does nothing for a target file of version 1 or 2 that asks for no seal.
 func (b *Testbed) listRealFiles(ctx context.Context) {
 	t := b.Target
-	if !t.WantsSeal() && !target.Has(t, target.Seal) {
-		return
-	}
 	if t.WantsSeal() {
 		warnAtOnce(ctx, "the service can change your files, because "+unnamed.WhyNoView(t))
 	}

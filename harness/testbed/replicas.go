@@ -53,7 +53,7 @@ func (b *Testbed) startLater(ctx context.Context, start func(context.Context) er
 	began := time.Now()
 	defer b.statements.leaveOut()()
 	err := b.guarded(ctx, start)
-	b.publish()
+	b.Database = b.database()
 	b.openTook += time.Since(began)
 	if err != nil {
 		return unreachable(b.withCallTrouble(err))

@@ -46,7 +46,7 @@ func (b *Testbed) chooseRole(ctx context.Context) error {
 	case t.Start.Superuser != nil:
 		b.restricted.Store(!*t.Start.Superuser)
 		return nil
-	case !target.Has(t, target.OwnRole) || b.options.Serve != nil:
+	case b.options.Serve != nil:
 		return nil
 	}
 	var forced bool

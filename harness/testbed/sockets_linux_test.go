@@ -33,7 +33,7 @@ func TestEveryServerListensOnLoopbackOnly(t *testing.T) {
 	bouncer, err := cluster.StartBouncer(ctx, postgres.BouncerOptions{Database: "postgres", Clients: 5, Sessions: 1})
 	must(err)
 	defer bouncer.Kill()
-	database, err := mysql.Start(ctx, filepath.Join(dir, "mysql.log"))
+	database, err := mysql.StartFrom(ctx, "", filepath.Join(dir, "mysql.log"), mysql.Name)
 	must(err)
 	defer database.Stop()
 	cache, err := redis.New(ctx, filepath.Join(dir, "redis.log"))

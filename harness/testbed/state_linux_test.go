@@ -24,7 +24,7 @@ func TestAReloadTakesAStateThatWasSavedBesideABroker(t *testing.T) {
 		}
 	}
 	ctx, file := t.Context(), filepath.Join(t.TempDir(), "idemstorm.yaml")
-	const text = "version: 4\nstart: {command: ['true']}\nrequest: {path: /pay}\nstores: {'localhost:9092': kafka}\n"
+	const text = "version: 6\nstart: {command: ['true']}\nrequest: {path: /pay}\nstores: {'localhost:9092': kafka}\n"
 	must(os.WriteFile(file, []byte(text), 0o600))
 	service, err := target.Load(file)
 	must(err)
@@ -49,7 +49,7 @@ func TestAStateCarriesFilesDatabasesAndObjectsToAnotherTestbed(t *testing.T) {
 		}
 	}
 	ctx, project, own := t.Context(), t.TempDir(), &fstest.MapFile{Data: []byte("mine\n")}
-	must(os.CopyFS(project, fstest.MapFS{"changed": own, "gone": own, "inbox/a": own, "outbox/a": own, "idemstorm.yaml": {Data: []byte(`version: 4
+	must(os.CopyFS(project, fstest.MapFS{"changed": own, "gone": own, "inbox/a": own, "outbox/a": own, "idemstorm.yaml": {Data: []byte(`version: 6
 start: {command: ['true', '{{data_dir}}']}
 request: {path: /pay}
 calls: {STRIPE_URL: {simulate: stripe}}

@@ -60,9 +60,6 @@ func (s *statements) leaveOut() (end func()) {
 // DropsAtStart reports whether the servers have dropped or emptied a table of PostgreSQL while they started.
 func DropsAtStart(b *Testbed) bool { return b.statements.dropsAtStart }
 
-// AwaitParser returns at once: the parser needs no start. It stays for programs of earlier releases.
-func (b *Testbed) AwaitParser() {}
-
 // Notifies are the places where the statements of the processes send notifications.
 func (b *Testbed) Notifies() *notify.Uses { return &b.statements.notifies }
 

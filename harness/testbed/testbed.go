@@ -24,9 +24,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/sandbox/stacks"
 	"github.com/idemstorm/idemstorm/harness/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/store"
-	"github.com/idemstorm/idemstorm/harness/store/server/mysql"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
-	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/testbed/sessions"
@@ -58,7 +56,6 @@ type Options struct {
 	Direct   bool // no proxies between the server processes and the database, except where Faults strike
 	Follow   bool // the proxies read each statement
 	Params   bool // the proxies read the parameters too
-	Parser   bool // has no effect; it stays for programs of earlier releases
 	Lazy     bool // PostgreSQL starts with the first connection, unless something calls for it; Testbed.Database may stay zero
 	Replicas int  // number of processes; 0: as the target says
 
@@ -78,13 +75,7 @@ type Testbed struct {
 	Accounts   target.Accounts
 	Database   Database
 	Provider   *payment.Provider // nil if the target calls none
-	Redis      *redis.Server     // nil if the scenario does not want one
 	Bouncer    *postgres.Bouncer // nil if the scenario does not want one
-	Paths      []fault.Path      // the proxies between the processes and their databases
-	RedisPaths []RedisPath       // the proxies between the processes and Redis
-	MySQL      *mysql.Server     // nil if the target uses none
-	MySQLPaths []MySQLPath       // the proxies between the processes and MySQL
-	StorePaths []StorePath       // the proxies between the processes and other stores
 	CallPaths  []CallPath        // the proxies between the processes and other services that they call
 	Ledger     httpwire.Ledger   // calls that one key may make only once
 	Replicas   []*target.Replica
@@ -107,6 +98,7 @@ type Testbed struct {
 	consumers        consumers
 	lazy             lazyDatabase
 	attached         store.Set
+	sidePaths        []*store.Route   // see OpenSidePath
 	addresses        target.Addresses // of commands; each process has its own database URLs
 	bouncerLog       *os.File
 	files            *tempdir.Folder // of start.files; nil without any
@@ -182,7 +174,7 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 		return nil, errors.Join(unreachable(b.withCallTrouble(b.withSchemaDoubt(err))), b.Close(ctx))
 	}
 	b.endDownloads()
-	b.publish()
+	b.Database = b.database()
 	// Not earlier: migrations may drop the database or change its settings. After a failover, the same URL leads to another server.
 	if b.Database.DSN != "" && b.Database.Standby == nil {
 		b.disconnect = evidence.KeepConnections(b.Database.DSN)
@@ -253,7 +245,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	if err != nil {
 		return b, err
 	}
-	b.publish()
+	b.Database = b.database()
 
 	if o.Accounts != nil {
 		b.Accounts = *o.Accounts
@@ -456,8 +448,8 @@ func (b *Testbed) Close(ctx context.Context) error {
 	b.network.Close()
 	b.guests.redirection.close()
 	b.leaveWorkDir()
-	for _, p := range b.Paths { // a caller may have added some
-		errs = append(errs, p.Close())
+	for _, p := range b.sidePaths {
+		errs = append(errs, p.Link().Close())
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()

@@ -98,7 +98,7 @@ func TestAProcessThatExitsBesideAnotherIsStartedOnceMore(t *testing.T) {
 	defer server.Close()
 	for script, starts := range map[string]bool{"mkdir first || ! mkdir second || exit 1": true, "mkdir first && exit 1": false} {
 		const file = `
-version: 2
+version: 6
 start: {command: [sh, -c, "%s; exec python3 -m http.server --bind 127.0.0.1 $PORT"], replicas: 3, dir: %s}
 schema: {sql: CREATE TABLE orders (id int)}
 request: {path: /orders}`

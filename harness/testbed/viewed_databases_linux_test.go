@@ -12,7 +12,7 @@ import (
 )
 
 func TestExportedClicksGetNoDatabaseThatGitIgnores(t *testing.T) {
-	const file = "version: 5\nlisten: true\nstart: {command: [unused]}\nstores: {./own.db: sqlite}\n"
+	const file = "version: 6\nlisten: true\nstart: {command: [unused]}\nstores: {./own.db: sqlite}\n"
 	for script, isEmpty := range map[string]bool{
 		"touch ci.clicks.json":                         true,
 		"touch ci.clicks.json; git add --force own.db": false,

@@ -12,6 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
@@ -20,9 +22,9 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return done, fmt.Errorf("make the directory for the servers' logs: %w", err)
 	}
-	o := exploration.ExploreOptions{Target: t.Target, Program: r.Program, Variant: t.Variant, Dir: dir, BinDir: r.binDir, Postgres: postgres}
+	o := rig.Options{Target: t.Target, Program: r.Program, Variant: t.Variant, Dir: dir, BinDir: r.binDir, Postgres: postgres}
 	if t.How == CrashPoints {
-		if o = o.WithCrashLimits(); (exploration.CrashOptions{Faults: t.Faults}).NeedsOwnPostgres() {
+		if o = o.WithCrashLimits(); (crashes.Options{Faults: t.Faults}).NeedsOwnPostgres() {
 			o.Postgres = nil
 		}
 	}
@@ -30,7 +32,7 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 	if err != nil {
 		return done, err
 	}
-	done, err = search(ctx, x, t)
+	done, err = searchFor(ctx, x, t)
 	if err = errors.Join(err, x.Close(ctx)); err != nil || t.Attempts == 0 {
 		return done, err
 	}
@@ -45,14 +47,14 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 const hungAfter = time.Hour
 
 // search explores once. If the first violation is another one than the trial expects, it goes on and looks for all.
-func search(ctx context.Context, x *exploration.Exploration, t Trial) (done Result, err error) {
+func searchFor(ctx context.Context, x *exploration.Exploration, t Trial) (done Result, err error) {
 	began := time.Now()
 	for _, all := range []bool{false, true} {
 		var found []schedule.Violation
 		var doubts []string
 		var orders schedule.Result
 		if t.How == CrashPoints {
-			crashes, err := x.Crash(ctx, exploration.CrashOptions{Faults: t.Faults, First: !all})
+			crashes, err := x.Crash(ctx, crashes.Options{Faults: t.Faults, First: !all})
 			if err != nil {
 				return Result{}, err
 			}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -125,7 +125,7 @@ func (s *Service) load(dir string) (err error) {
 			return fmt.Errorf("crash_points: %v is neither true nor a list; write true, or failures such as [kill-server]", s.CrashPoints)
 		}
 	}
-	if err := (exploration.CrashOptions{Faults: s.faults}).Validate(); err != nil {
+	if err := (crashes.Options{Faults: s.faults}).Validate(); err != nil {
 		return fmt.Errorf("crash_points: %w", err)
 	}
 	if len(names) == 0 && !s.Explore && !s.crashes {

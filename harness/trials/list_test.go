@@ -89,7 +89,7 @@ func TestAFaultyListIsRefusedInOneLine(t *testing.T) {
 		"services:\n  - {target: node.yaml, scenario: race, name: a/b}":                              `services[0].name: "a/b" has more than`,
 		"services:\n  - {target: node.yaml, scenario: race}\n  - {target: node.yaml, explore: true}": "list.yaml:3:5: services[1].name: services[0] is called node too; write another name",
 		"services:\n  - {target: node.yaml, scenario: race, expects: at-most-once}":                  `unknown field "expects" in services[0]; what may stand here is name, target, env`,
-		"version: 2\nservices: []":                                                                   "version: 2 is not known to this program",
+		"version: 6\nservices: []":                                                                   "version: 6 is not known to this program",
 	} {
 		_, err := LoadList(writeList(t, text))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {

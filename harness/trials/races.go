@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
@@ -38,7 +38,7 @@ type RaceLine struct {
 	Counterexample string // of the first run, drawn as text
 
 	results []Result
-	luck    exploration.Luck
+	luck    search.Luck
 }
 
 // NewRaces makes the lines from the results of trials, in the order of the trials.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 )
 
 func TestThePageOfRacesHasALineForEachServiceAndTheFirstCounterexample(t *testing.T) {
@@ -20,8 +20,8 @@ func TestThePageOfRacesHasALineForEachServiceAndTheFirstCounterexample(t *testin
 		Outcome: schedule.Outcome{Violated: []schedule.Violation{{Invariant: "at-most-once", Sentence: "Key " + id + " was executed twice."}}},
 	}}
 	results := []Result{
-		{Trial: broken, Right: true, Violated: []string{"at-most-once"}, Orders: found, Luck: exploration.Luck{Attempts: 100, Hits: 4}},
-		{Trial: broken, Right: true, Violated: []string{"at-most-once"}, Orders: found, Luck: exploration.Luck{Attempts: 100, Hits: 1}},
+		{Trial: broken, Right: true, Violated: []string{"at-most-once"}, Orders: found, Luck: search.Luck{Attempts: 100, Hits: 4}},
+		{Trial: broken, Right: true, Violated: []string{"at-most-once"}, Orders: found, Luck: search.Luck{Attempts: 100, Hits: 1}},
 		{Trial: fixed, Right: true, Orders: schedule.Result{Schedules: 12, Took: 2 * time.Second}},
 		{Trial: fixed, Doubts: []string{"slow"}, Orders: schedule.Result{Schedules: 11, Took: time.Second}},
 		{Trial: fixed, Right: true, Orders: schedule.Result{Schedules: 12, Took: time.Second}},

@@ -31,7 +31,7 @@ func (r ReductionResult) Passed() bool { return len(r.Lost) == 0 && len(r.Added)
 
 // Reducible reports whether CompareReduction can compare anything: crash points have no orders, and with one server process only symmetric orders are
 // skipped, and the owner of a statement is sometimes a guess.
-func (s Search) Reducible() bool { return len(s.Faults) == 0 && !s.OneProcess }
+func (s Search) Reducible() bool { return len(s.Faults) == 0 && !s.Setup.OneProcess }
 
 // CompareReduction explores a variant completely, with and without reduction.
 func (s Search) CompareReduction(ctx context.Context) (r ReductionResult, err error) {
@@ -40,7 +40,7 @@ func (s Search) CompareReduction(ctx context.Context) (r ReductionResult, err er
 		return r, err
 	}
 	defer func() { err = errors.Join(err, clean()) }()
-	r = ReductionResult{Variant: s.Variant, How: s.Flags(), Bound: s.preemptions()}
+	r = ReductionResult{Variant: s.Setup.Variant, How: s.Flags(), Bound: s.preemptions()}
 	if r.Bound > 1 {
 		r.Bound = 1 // there are too many orders to run all of them
 	}

@@ -14,12 +14,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // Search is an exploration that must find a violation.
 type Search struct {
-	exploration.ExploreOptions
+	Setup       rig.Options
 	Invariant   string   // that must be violated
 	Preemptions int      // bound on the preemptions; 0 is the usual one
 	Faults      []string // injected at every statement of one request; without any, the orders of statements are explored
@@ -27,18 +28,18 @@ type Search struct {
 }
 
 // Options are the options of the exploration.
-func (s Search) Options() exploration.ExploreOptions {
+func (s Search) Options() rig.Options {
 	if len(s.Faults) > 0 {
-		return s.WithCrashLimits()
+		return s.Setup.WithCrashLimits()
 	}
-	return s.ExploreOptions
+	return s.Setup
 }
 
 func (s Search) preemptions() int {
 	if s.Preemptions > 0 {
 		return s.Preemptions
 	}
-	return s.ExploreOptions.Preemptions()
+	return s.Setup.Preemptions()
 }
 
 // Flags are the flags with which `idemstorm explore` runs the same search, without the one that names the variant.
@@ -49,10 +50,10 @@ func (s Search) Flags() string {
 			out = append(out, text)
 		}
 	}
-	add(s.Case != "" && s.Case != rig.Cases[0].Name, "--case "+s.Case)
-	add(s.Endpoint != "", "--route "+s.Endpoint)
-	add(s.Requests > 0, fmt.Sprintf("--requests %d", s.Requests))
-	add(s.OneProcess, "--replicas 1")
+	add(s.Setup.Case != "" && s.Setup.Case != rig.Cases[0].Name, "--case "+s.Setup.Case)
+	add(s.Setup.Endpoint != "", "--route "+s.Setup.Endpoint)
+	add(s.Setup.Requests > 0, fmt.Sprintf("--requests %d", s.Setup.Requests))
+	add(s.Setup.OneProcess, "--replicas 1")
 	add(s.Preemptions > 0, fmt.Sprintf("--preemptions %d", s.Preemptions))
 	add(len(s.Faults) > 0, "--crash-points --fault "+strings.Join(s.Faults, ","))
 	add(s.Replayed, "--replayed")
@@ -89,7 +90,7 @@ func (r SearchResult) Unit() string {
 
 // Run searches the given number of times. All searches use the same servers, since each schedule and each crash point has its own key.
 func (s Search) Run(ctx context.Context, runs int) (r SearchResult, err error) {
-	r = SearchResult{Search: s, Variant: s.Variant, How: s.Flags(), Invariant: s.Invariant, Runs: runs}
+	r = SearchResult{Search: s, Variant: s.Setup.Variant, How: s.Flags(), Invariant: s.Invariant, Runs: runs}
 	x, clean, err := exploration.OpenTemporaryExploration(ctx, s.Options())
 	if err != nil {
 		return r, err
@@ -135,7 +136,7 @@ type searchOutcome struct {
 
 func (s Search) once(ctx context.Context, x *exploration.Exploration) (searchOutcome, error) {
 	if len(s.Faults) > 0 {
-		crashes, err := x.Crash(ctx, exploration.CrashOptions{Faults: s.Faults, First: true, Replayed: s.Replayed})
+		crashes, err := x.Crash(ctx, crashes.Options{Faults: s.Faults, First: true, Replayed: s.Replayed})
 		r := searchOutcome{open: crashes.Open, took: crashes.Took}
 		for _, p := range crashes.Points {
 			if len(p.Outcome.Violated) == 0 {
@@ -168,7 +169,7 @@ func SearchEach[R any](ctx context.Context, searches []Search, parallel int, run
 	if len(searches) == 0 {
 		return nil
 	}
-	shared, err := rig.OpenExplorationPostgres(ctx, searches[0].BinDir)
+	shared, err := rig.OpenExplorationPostgres(ctx, searches[0].Setup.BinDir)
 	if err != nil {
 		return err
 	}
@@ -178,15 +179,15 @@ func SearchEach[R any](ctx context.Context, searches []Search, parallel int, run
 	var group errgroup.Group
 	group.SetLimit(parallel)
 	for _, s := range searches {
-		if len(s.Faults) == 0 || !(exploration.CrashOptions{Faults: s.Faults}).NeedsOwnPostgres() {
-			s.Postgres = shared
+		if len(s.Faults) == 0 || !(crashes.Options{Faults: s.Faults}).NeedsOwnPostgres() {
+			s.Setup.Postgres = shared
 		}
 		group.Go(func() error {
 			r, err := run(s, ctx)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
-				failed = errors.Join(failed, fmt.Errorf("explore %s: %w", s.Variant, err))
+				failed = errors.Join(failed, fmt.Errorf("explore %s: %w", s.Setup.Variant, err))
 				return nil
 			}
 			return each(r)

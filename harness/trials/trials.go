@@ -19,8 +19,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -76,16 +76,16 @@ func Of(t target.Target, variants []Variant, all bool, runs int, seed uint64) (o
 // Result is the result of a trial.
 type Result struct {
 	Trial
-	Run       verdict.Run      // of a scenario
-	Orders    schedule.Result  // of an exploration of orders
-	Luck      exploration.Luck // how often the requests of an exploration break Invariant if nothing controls them; see Trial.Attempts
-	Right     bool             // the violation was found; or, of a right server, the run held
-	Violated  []string         // all invariants that were violated
-	Sentences []string         // the first violation of each
-	Doubts    []string         // why the result is inconclusive
-	Err       error            // why there is no result; only with Runner.KeepGoing
-	FirstNS   int64            // when the violation of Invariant could first be seen, since the run's zero; 0 if only the evidence shows it
-	FirstOps  int64            // operations begun by then
+	Run       verdict.Run     // of a scenario
+	Orders    schedule.Result // of an exploration of orders
+	Luck      search.Luck     // how often the requests of an exploration break Invariant if nothing controls them; see Trial.Attempts
+	Right     bool            // the violation was found; or, of a right server, the run held
+	Violated  []string        // all invariants that were violated
+	Sentences []string        // the first violation of each
+	Doubts    []string        // why the result is inconclusive
+	Err       error           // why there is no result; only with Runner.KeepGoing
+	FirstNS   int64           // when the violation of Invariant could first be seen, since the run's zero; 0 if only the evidence shows it
+	FirstOps  int64           // operations begun by then
 	Took      time.Duration
 	Tries     int // number of runs; more than one if a run was doubtful and was repeated
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/workers/queue"
@@ -39,7 +40,7 @@ func sharedConfig(t target.Target) queue.SharedConfig {
 }
 
 // Explore is harness.Explore with the workers of a queue. It needs no server of its own. ready is called when there is a worker.
-func Explore(ctx context.Context, dsn string, o exploration.ExploreOptions, search explore.Options, ready func()) (result schedule.Result, err error) {
+func Explore(ctx context.Context, dsn string, o rig.Options, search explore.Options, ready func()) (result schedule.Result, err error) {
 	if err := o.Validate(); err != nil {
 		return result, err
 	}
@@ -119,7 +120,7 @@ func (q *queueWorkers) Drop(ctx context.Context) error { return q.CancelAll(ctx)
 
 // shareRunner plays shares of explorations, on servers that stay for as long as the coordinator is the same.
 type shareRunner struct {
-	o     exploration.ExploreOptions
+	o     rig.Options
 	x     *exploration.Exploration // nil before the first share, and after an error
 	clean func() error
 	of    int32

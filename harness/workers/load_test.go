@@ -34,7 +34,7 @@ func TestAFailedWorkerEndsARunAsUnreachable(t *testing.T) {
 	defer stop()
 	dsn := cluster.DSN("postgres")
 	working.Go(func() {
-		_ = queue.Work(ctx, dsn, sharedConfig(target.Target{}), func(context.Context, queue.Task) (any, error) {
+		_ = queue.Work(ctx, dsn, sharedConfig(target.Target{}), func() {}, func(context.Context, queue.Task) (any, error) {
 			return nil, errors.New("no space left")
 		})
 	})
@@ -58,7 +58,7 @@ func queueOf(t *testing.T, answer sentShare) *queue.Coordinator {
 	dsn, same := cluster.DSN("postgres"), sharedConfig(target.Target{})
 	var working sync.WaitGroup
 	working.Go(func() {
-		_ = queue.Work(t.Context(), dsn, same, func(context.Context, queue.Task) (any, error) { return answer, nil })
+		_ = queue.Work(t.Context(), dsn, same, func() {}, func(context.Context, queue.Task) (any, error) { return answer, nil })
 	})
 	t.Cleanup(func() {
 		working.Wait()

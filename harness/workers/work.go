@@ -5,27 +5,22 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"io"
 	"log"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/base/linger"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/workers/queue"
 )
 
-// Work plays and sends what the coordinators of a queue hand out, until ctx ends. o names the target; the coordinators say the rest.
-func Work(ctx context.Context, dsn string, o exploration.ExploreOptions) error {
-	return WorkLogged(ctx, dsn, o, log.New(io.Discard, "", 0))
-}
-
-// WorkLogged is Work with a line in the log for each piece of work.
-func WorkLogged(ctx context.Context, dsn string, o exploration.ExploreOptions, to *log.Logger) (err error) {
+// Work plays and sends what the coordinators of a queue hand out, until ctx ends. o names the target; the coordinators
+// say the rest. Each piece of work gets a line in the log.
+func Work(ctx context.Context, dsn string, o rig.Options, to *log.Logger) (err error) {
 	w := worker{name: rand.Text(), log: to, shares: shareRunner{o: o}}
 	defer func() { err = errors.Join(err, w.shares.close()) }()
 	ready := func() { to.Print("waiting for work from the queue") }
-	return queue.WorkWhenReady(ctx, dsn, sharedConfig(o.Target), ready, w.do)
+	return queue.Work(ctx, dsn, sharedConfig(o.Target), ready, w.do)
 }
 
 // worker does one task at a time.

@@ -1,5 +1,7 @@
 # The bundled order server, described as any other server is. `idemstorm run` and `idemstorm explore` use this file unless --target names another.
+version: 6
 name: orders
+sealed: false                             # it uses only the stores that it is given, and a seal would add to its latencies
 
 start:
   command: ["{{idemstorm}}", serve, --addr, "127.0.0.1:{{port}}", --disposable-database]

@@ -20,8 +20,8 @@ func TestAProgramOfAnotherModuleCompiles(t *testing.T) {
 	if err := errors.Join(testcache.DependOnCode(root), os.CopyFS(dir, os.DirFS("testdata/outside"))); err != nil {
 		t.Fatal(err)
 	}
-	// Unlike a replace directive, a workspace reuses the compiled packages.
-	for _, args := range [][]string{{"mod", "init", "example.com/outside"}, {"work", "init", ".", root}, {"build", "."}} {
+	// Unlike a replace directive, a workspace reuses the compiled packages. go list compiles and does not link.
+	for _, args := range [][]string{{"mod", "init", "example.com/outside"}, {"work", "init", ".", root}, {"list", "-export", "."}} {
 		cmd := exec.CommandContext(t.Context(), "go", args...)
 		cmd.Dir = dir
 		cmd.Env = append(cmd.Environ(), "GOWORK=")

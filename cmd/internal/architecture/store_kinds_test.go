@@ -48,8 +48,8 @@ var mayBranchOnKinds = map[string][]string{
 	},
 	"released names, and the rules for saved files, which lie below the drivers": {
 		"harness/engine/explore/released.go", "harness/testbed/fault/released.go",
-		"harness/testbed/released.go", "harness/facts/history/event.go:fillMissingFields",
-		"harness/judge/legacy/", "harness/judge/effect/change.go:HoldsKeys",
+		"harness/testbed/released.go", "harness/facts/history/upgrade.go",
+		"harness/judge/effect/change.go:HoldsKeys",
 		"harness/judge/effect/naming.go:pattern",
 	},
 	"the bundled server and its benchmarks": {

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // ExplorerOptions are the flags of `bench explorer`.
@@ -32,7 +33,7 @@ func (f ExplorerOptions) explore(ctx context.Context, w io.Writer, strategy stri
 	if err != nil {
 		return 0, err
 	}
-	x, clean, err := exploration.OpenTemporaryExploration(ctx, exploration.ExploreOptions{Target: server, Strategy: strategy, BinDir: f.BinDir})
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, rig.Options{Target: server, Strategy: strategy, BinDir: f.BinDir})
 	if err != nil {
 		return 0, err
 	}

@@ -35,7 +35,7 @@ func (f *Options) agree(ctx context.Context, w io.Writer, why string) error {
 // AgreeToFile asks before the first test of a loaded file on this machine: a colleague may have written it under the
 // seal. Loading has named the risk.
 func (f *Options) AgreeToFile(ctx context.Context, w io.Writer, file string, t target.Target) error {
-	if why := unnamed.WhyUnguarded(t); why == "" || !target.Has(t, target.GuidedSetup) {
+	if unnamed.WhyUnguarded(t) == "" {
 		return nil
 	}
 	if _, err := os.Stat(agreementFile(file)); err == nil || f.getAgreement(ctx, w, file) {

@@ -13,7 +13,7 @@ import (
 
 func TestTheFlagDataIsSavedWithoutItsPassword(t *testing.T) {
 	t.Setenv("IDEMSTORM_DATA_PASSWORD", "")
-	const rest = "version: 3\nstart: {command: [server]}\nrequest: {path: /}\n"
+	const rest = "version: 6\nstart: {command: [server]}\nrequest: {path: /}\n"
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
 	for value, fits := range map[string]bool{
 		"dev": true, "postgres://me:hunter2@db.example/shop": true, "redis://:a@hunter2@db.example": true,

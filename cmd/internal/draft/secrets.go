@@ -29,7 +29,7 @@ func resultsHide(in, name, value string) bool {
 
 // anyTarget knows only the secrets of the environment. Unlike the zero value, it looks for them once.
 var anyTarget = sync.OnceValue(func() target.Target {
-	t, _ := target.Parse("any.yaml", []byte("{version: 2, start: {command: [serve]}, request: {path: /}}")) // it is valid
+	t, _ := target.Parse("any.yaml", []byte("{version: 6, start: {command: [serve]}, request: {path: /}}")) // it is valid
 	return t
 })
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
@@ -18,7 +18,7 @@ import (
 type Options struct {
 	Target      string // a target file; "" is the bundled order server
 	Bundled     bool
-	Setup       exploration.ExploreOptions
+	Setup       rig.Options
 	Search      explore.Options
 	Requests    string // a number, or the endpoints of requests that run together
 	Keys        string
@@ -27,7 +27,7 @@ type Options struct {
 	NoReduction bool
 	Replay      string
 	CrashPoints bool
-	Crash       exploration.CrashOptions
+	Crash       crashes.Options
 	Export      string // takes the counterexample as a test
 	Out         string
 	Queue       string // whose workers play the schedules

@@ -18,7 +18,7 @@ func UnlessStopped(ctx context.Context, result reports.Combined, err error) erro
 	if err == nil || ctx.Err() == nil {
 		return err
 	}
-	worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits })
+	worked := slices.ContainsFunc(result.Stages, func(s combined.Stage) bool { return s.Fits })
 	if code := result.Exit(); code == verdict.ExitHeld || code != verdict.ExitViolated && !worked {
 		return err
 	}

@@ -13,17 +13,17 @@ import (
 func TestASignalHidesNoResult(t *testing.T) {
 	stopped, stop := context.WithCancel(t.Context())
 	stop()
-	check := reports.Stage{Name: "check", Fits: true}
-	waiting := reports.Stage{Name: "explore", NotRun: "interrupted"}
-	failed := reports.Stage{Name: "explore", Orders: &schedule.Result{Afterwards: []schedule.Violation{{Invariant: "at-most-once"}}}}
+	check := combined.Stage{Name: "check", Fits: true}
+	waiting := combined.Stage{Name: "explore", NotRun: "interrupted"}
+	failed := combined.Stage{Name: "explore", Orders: &schedule.Result{Afterwards: []schedule.Violation{{Invariant: "at-most-once"}}}}
 	for name, c := range map[string]struct {
-		stages []reports.Stage
+		stages []combined.Stage
 		shown  bool
 		exit   int
 	}{
-		"a finding":     {[]reports.Stage{check, failed}, true, 1},
-		"a check":       {[]reports.Stage{check, waiting}, true, 5},
-		"nothing began": {[]reports.Stage{waiting}, false, 5},
+		"a finding":     {[]combined.Stage{check, failed}, true, 1},
+		"a check":       {[]combined.Stage{check, waiting}, true, 5},
+		"nothing began": {[]combined.Stage{waiting}, false, 5},
 	} {
 		result, dir := reports.Combined{Stages: c.stages}, t.TempDir()
 		if err := UnlessStopped(stopped, result, errors.Join(context.Canceled)); (err == nil) != c.shown {

@@ -33,7 +33,7 @@ func (u *typist) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-const beforeKeys = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
+const beforeKeys = "version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
 
 // atTerminal opens a prompt on a new terminal, and checks in the end that the terminal reads whole lines again.
 func atTerminal(t *testing.T, keys ...string) Prompt {
@@ -85,7 +85,7 @@ func TestOneKeyAtTheEndOfATestWritesTheRecommendedLines(t *testing.T) {
 		if err := (combined.Saved{Schema: combined.Schema, Result: result, Verdict: result.Judge()}).Save(dir); err != nil {
 			t.Fatal(err)
 		}
-		_, err := p.AcceptAtEnd(t.Context(), reports.NewCombined(result), dir)
+		_, err := p.AcceptAtEnd(t.Context(), reports.Combined(result), dir)
 		_, missing := os.Stat(filepath.Join(dir, model.HTMLFile))
 		if got, _ := os.ReadFile(p.file); err != nil || string(got) != beforeKeys+added || (missing == nil) != (added != "") {
 			t.Errorf("%q: %v, %v\n%s", key, err, missing, got)
@@ -95,7 +95,7 @@ func TestOneKeyAtTheEndOfATestWritesTheRecommendedLines(t *testing.T) {
 
 func TestEachRouteWithoutAKeyIsAnsweredByAKeyOfItsOwn(t *testing.T) {
 	p := atTerminal(t, "1", "2")
-	const before = "version: 5\nstart: {command: [serve]}\nrecord: npm test\n"
+	const before = "version: 6\nstart: {command: [serve]}\nrecord: npm test\n"
 	if err := os.WriteFile(p.file, []byte(before), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestEachRouteWithoutAKeyIsAnsweredByAKeyOfItsOwn(t *testing.T) {
 		result.Routes = append(result.Routes, combined.Route{Name: name, Title: name})
 		result.Stages = append(result.Stages, combined.Stage{Name: "check", Route: name, Fits: true, Repeats: []string{"rows"}})
 	}
-	code, err := p.AcceptAtEnd(t.Context(), reports.NewCombined(result), t.TempDir())
+	code, err := p.AcceptAtEnd(t.Context(), reports.Combined(result), t.TempDir())
 	got, _ := os.ReadFile(p.file)
 	if err != nil || code != verdict.ExitInconclusive || string(got) != before+"may_repeat: [\"POST /login\"]\nmust_not_repeat: [\"POST /checkout\"]\n" {
 		t.Errorf("exit code %d, %v\n%s", code, err, got)

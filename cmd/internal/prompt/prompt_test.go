@@ -11,7 +11,7 @@ import (
 )
 
 func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
-	const before = "version: 2 # kept\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
+	const before = "version: 6 # kept\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
 	q := result.Question{Text: "The log grows.", Example: `{"n": 1}`, Fixes: []result.Fix{
 		{If: "this is an effect", Field: "once", Value: "log", List: true},
 		{If: "it only logs", Field: "not_compared", Value: "log", List: true},
@@ -32,7 +32,7 @@ func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
 }
 
 func TestOneAnswerAcceptsAllRecommendedLines(t *testing.T) {
-	const before = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
+	const before = "version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
 	questions := []result.Question{
 		{Owner: "jobs", Text: "It counts.", Fixes: []result.Fix{
 			{Field: "once", Value: "jobs.n", List: true}, {Field: "not_compared", Value: "jobs.n", List: true, Recommended: true},

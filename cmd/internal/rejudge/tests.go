@@ -41,7 +41,7 @@ func splitTests(dirs []string, file string, brief bool) (list []savedResult, oth
 				if brief {
 					return concludeAgain(w, test, dir)
 				}
-				return reports.NewCombined(test.Result).WriteRejudged(w, console.Terminal(), dir, test.Notes)
+				return reports.Combined(test.Result).WriteRejudged(w, console.Terminal(), dir, test.Notes)
 			},
 		})
 	}
@@ -57,7 +57,7 @@ func concludeAgain(w io.Writer, test stages.Rejudged, dir string) error {
 		fmt.Fprintln(w, console.Printable(note))
 	}
 	saving := test.SaveReports()
-	return errors.Join(saving, reports.NewCombined(test.Result).WriteVerdict(w, console.Terminal(), filepath.Join(dir, model.HTMLFile)))
+	return errors.Join(saving, reports.Combined(test.Result).WriteVerdict(w, console.Terminal(), filepath.Join(dir, model.HTMLFile)))
 }
 
 // splitSaved judges the directories of tests and explorations, and returns the others.

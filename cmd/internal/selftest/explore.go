@@ -39,7 +39,7 @@ func Explore(ctx context.Context, w io.Writer, f ExploreOptions, names []string)
 		return exitcode.With(verdict.ExitUsage, fmt.Errorf("--runs %d, --parallel %d: both must be at least 1", f.Runs, f.Parallel))
 	}
 	for i := range searches {
-		searches[i].Program, searches[i].BinDir = f.Program, f.BinDir
+		searches[i].Setup.Program, searches[i].Setup.BinDir = f.Program, f.BinDir
 	}
 	if f.CheckReduction {
 		searches = slices.DeleteFunc(searches, func(s trials.Search) bool { return !s.Reducible() })

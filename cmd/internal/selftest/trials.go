@@ -7,7 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/trials"
@@ -38,7 +38,7 @@ func variantOf(v zoo.Variant, server target.Target) trials.Variant {
 	out := trials.Variant{Name: v.Name, Class: v.Class, Story: v.Story, Seen: v.Seen, Invariant: v.Invariant, Scenario: v.Scenario}
 	if e := v.Explore; e != nil {
 		out.Search = &trials.Search{
-			ExploreOptions: exploration.ExploreOptions{
+			Setup: rig.Options{
 				Target: server, Variant: v.Name, Case: e.Case, Endpoint: e.Route, Requests: e.Requests, OneProcess: e.Shared,
 			},
 			Invariant: v.ExplorationInvariant(), Preemptions: e.Preemptions, Faults: e.Faults, Replayed: e.Replayed,

@@ -103,7 +103,7 @@ func (t *Selection) Load() (err error) {
 	for _, warning := range t.Target.Warnings() {
 		console.Warn(warning)
 	}
-	isInBlock := t.ShowsSetup && target.Has(t.Target, target.GuidedSetup) && t.Target.WantsSeal()
+	isInBlock := t.ShowsSetup && t.Target.WantsSeal()
 	if !t.Named && !isInBlock {
 		t.Named = true
 		for _, process := range t.Target.Project().NotRun {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
-	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
@@ -22,7 +22,7 @@ func (f Options) progressOf(show *progress.Progress, stage string) run.Progress 
 		console.Pulse.Enter(stage) // it may be between two phases
 		return console.NamedPhases(show, stage)
 	}
-	stage = reports.Stage{Name: stage}.Activity()
+	stage = model.ActivityOf(stage)
 	console.Pulse.Enter(stage)
 	return oneName{show, stage}
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -95,7 +96,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	if f.Export != "" && err == nil {
 		return nil
 	}
-	if worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits }); worked || f.Curl.Drafted {
+	if worked := slices.ContainsFunc(result.Stages, func(s combined.Stage) bool { return s.Fits }); worked || f.Curl.Drafted {
 		if failed := draft.SetMark(f.File, !worked); failed != nil {
 			console.Warn(failed.Error())
 		}

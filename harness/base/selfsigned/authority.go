@@ -7,7 +7,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
 	"net"
 	"strings"
@@ -66,15 +65,6 @@ func Authority() (*x509.Certificate, error) {
 		return nil, err
 	}
 	return a.certificate, nil
-}
-
-// AuthorityPEM returns the certificate of Authority in the form of a CA file.
-func AuthorityPEM() ([]byte, error) {
-	certificate, err := Authority()
-	if err != nil {
-		return nil, err
-	}
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), nil
 }
 
 // Issue returns a certificate for the given host names and IP addresses. Callers must not change it.

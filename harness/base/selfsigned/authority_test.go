@@ -10,11 +10,12 @@ import (
 )
 
 func TestAClientThatTrustsTheAuthorityAcceptsAnyHost(t *testing.T) {
-	text, err := selfsigned.AuthorityPEM()
-	roots := x509.NewCertPool()
-	if err != nil || !roots.AppendCertsFromPEM(text) {
-		t.Fatalf("no authority: %v", err)
+	authority, err := selfsigned.Authority()
+	if err != nil {
+		t.Fatal(err)
 	}
+	roots := x509.NewCertPool()
+	roots.AddCert(authority)
 	for _, host := range []string{"api.bank.example", "my_db", "10.1.2.3"} {
 		near, far := net.Pipe()
 		go tls.Server(far, selfsigned.Server("10.1.2.3")).Handshake()

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
+	"github.com/idemstorm/idemstorm/harness/store/step"
 	"github.com/idemstorm/idemstorm/harness/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 const (
@@ -53,8 +53,11 @@ func (b *Bench) countRoundTrips(ctx context.Context, c bench.Cell) (trips bench.
 		}
 	}
 	counter := &stepCounter{done: map[string]int64{}}
-	for _, path := range l.server.Paths {
-		if err := path.Proxy.SetController(counter); err != nil {
+	for _, path := range l.server.Attached().Routes() {
+		if !path.To.Driver.SQL || path.Process < 1 {
+			continue
+		}
+		if err := path.SetController(counter); err != nil {
 			return trips, err
 		}
 	}
@@ -72,14 +75,14 @@ type stepCounter struct {
 	done  map[string]int64
 }
 
-// Decide implements pgwire.Controller.
-func (c *stepCounter) Decide(context.Context, *pgwire.Step) wire.Action {
+// Decide implements step.Controller.
+func (c *stepCounter) Decide(context.Context, *step.Step) wire.Action {
 	c.steps.Add(1)
 	return wire.Action{}
 }
 
-// Ended implements pgwire.Controller.
-func (c *stepCounter) Ended(*pgwire.Step, pgwire.Outcome) {}
+// Ended implements step.Controller.
+func (c *stepCounter) Ended(*step.Step, step.Outcome) {}
 
 // Phase implements loadgen.Progress.
 func (c *stepCounter) Phase(name string, _ int64) { c.phase, c.begun = name, c.steps.Load() }

@@ -45,7 +45,7 @@ func TestTwoStagesDoNotSeeWhatTheOtherAdds(t *testing.T) {
 func TestAMeasuredWaitChangesOnlyTheCopyOfATargetThatStatesNone(t *testing.T) {
 	known := Calibration{Waits: operation.Waits{Effects: 3 * time.Second}}
 	for line, want := range map[string]time.Duration{"": 3 * time.Second, "effects_within: 1s": time.Second} {
-		stated, err := target.Parse("idemstorm.yaml", []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /pay}\n"+line))
+		stated, err := target.Parse("idemstorm.yaml", []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /pay}\n"+line))
 		before := stated.Effects()
 		if got := known.Complete(stated).Effects(); err != nil || got != want || stated.Effects() != before {
 			t.Errorf("with %q: %v, and %v in the original: %v", line, got, stated.Effects(), err)

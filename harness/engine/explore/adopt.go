@@ -36,10 +36,6 @@ func Adopt(s, from *Stage, part Knowledge) {
 	}
 }
 
-// AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.
-// Only the other stage may play schedules meanwhile.
-func (s *Stage) AdoptJobs(from *Stage) { Adopt(s, from, OfJobs) }
-
 func (j *jobs) adopt(known *jobs) {
 	known.locked(func() {
 		j.locked(func() {

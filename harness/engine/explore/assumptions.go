@@ -30,8 +30,5 @@ func (a *assumptions) list() []string {
 	return slices.Clone(a.lines)
 }
 
-// Assumed lists the guesses by which the client has read answers.
-func (c *Client) Assumed() []string { return c.assumed.list() }
-
 // Assumed lists the guesses that the verdicts so far rest on.
 func (j *Judge) Assumed() []string { return j.assumed.list() }

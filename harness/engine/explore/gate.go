@@ -154,7 +154,7 @@ func (r *scheduleRun) stepEnded(w connection, s *step.Step, o step.Outcome) (res
 	return r.end(h, withValues(ended, s.SQL, o.Row, nil), o.Row)
 }
 
-// SharesMemory tells whether the service has called the URL in MemorySteps.
+// SharesMemory tells whether the service has called the URL in IDEMSTORM_STEPS.
 func (s *Stage) SharesMemory() bool { return s.memory.Load() }
 
 // Upserts are the collections of MongoDB in which requests create documents that they do not find, with the fields by which they look, as in shop.payments(key).

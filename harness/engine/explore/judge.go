@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -197,19 +196,6 @@ func (j *Judge) Doubts() verdict.Doubts {
 	defer j.mu.Unlock()
 	byText := func(a, b result.Question) int { return strings.Compare(a.Text, b.Text) }
 	return verdict.Ask(slices.SortedStableFunc(slices.Values(j.questions), byText)...)
-}
-
-// Unsettled says what is not known of some of the judged schedules, such as a key's final answer, and how many they are. They leave a claim open.
-func (j *Judge) Unsettled() (out []string) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	for _, why := range slices.Sorted(maps.Keys(j.unsettled)) {
-		if n := j.unsettled[why]; n > 1 {
-			why = fmt.Sprintf("%s (%d times)", why, n)
-		}
-		out = append(out, why)
-	}
-	return out
 }
 
 // facts are the actors' requests in the form that every run records.

@@ -19,6 +19,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/store"
+	pgstore "github.com/idemstorm/idemstorm/harness/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
@@ -39,11 +41,12 @@ type handler func(ctx context.Context, pool *pgxpool.Pool, key string) int
 
 // service is a tiny server for each actor, behind a stage.
 type service struct {
-	t       testing.TB
-	dsn     string
-	stage   *explore.Stage
-	clients []*explore.Client
-	admin   *pgx.Conn
+	database *pgstore.Store
+	t        testing.TB
+	dsn      string
+	stage    *explore.Stage
+	clients  []*explore.Client
+	admin    *pgx.Conn
 
 	mu    sync.Mutex // guards conns
 	conns []net.Conn // of the servers, to their proxies
@@ -60,7 +63,8 @@ func open(t testing.TB, schema string, o explore.StageOptions, shared bool, hand
 	t.Cleanup(func() { must(t, r.admin.Close(ctx)) })
 	_, err := r.admin.Exec(ctx, schema)
 	must(t, err)
-	o.DSN = r.dsn
+	r.database = pgstore.At(pgstore.Options{DSN: r.dsn})
+	o.Stores = setOf(t, r.database)
 	r.stage = value(explore.NewStage(ctx, o))(t)
 	t.Cleanup(func() { must(t, r.stage.Close(ctx)) })
 	var pool *pgxpool.Pool
@@ -79,7 +83,7 @@ func open(t testing.TB, schema string, o explore.StageOptions, shared bool, hand
 
 func (r *service) pool(owner int) *pgxpool.Pool {
 	r.t.Helper()
-	proxy := value(pgwire.Listen(pgwire.Options{Upstream: cluster(r.t).Addr(), Controller: r.stage.Gate(owner), Params: true}))(r.t)
+	proxy := value(pgwire.Listen(pgwire.Options{Upstream: cluster(r.t).Addr(), Controller: r.database.Translate(r.stage.Process("", "", owner).Controller()), Params: true}))(r.t)
 	r.t.Cleanup(func() { must(r.t, proxy.Close()) })
 	dsn := value(postgres.ProxyDSN(r.dsn, proxy.Addr()))(r.t)
 	if owner != explore.Shared { // the first timeout decides which session a deadlock ends, so that a schedule repeats
@@ -176,4 +180,14 @@ func value[T any](v T, err error) func(testing.TB) T {
 		must(t, err)
 		return v
 	}
+}
+
+// setOf attaches stores that run already. The end of the test closes them.
+func setOf(t testing.TB, stores ...store.Store) *store.Set {
+	set := new(store.Set)
+	for i, s := range stores {
+		value(set.Attach(context.Background(), store.Driver{}.Running(s), store.Spec{Name: fmt.Sprint("store ", i)}))(t)
+	}
+	t.Cleanup(func() { must(t, set.Close(context.Background())) })
+	return set
 }

@@ -7,15 +7,12 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/store"
 	"github.com/idemstorm/idemstorm/harness/store/step"
 )
 
 // OwnSteps tells the steps of requests from those that a server sends in the background, and from those that set up or test a connection.
 // The zero value is ready for IncludesStep.
 type OwnSteps struct {
-	stores *store.Set // of OpenOwnSteps
-
 	mu         sync.Mutex // guards the following
 	recording  bool
 	background []string // forms of what a server sends while it handles no request, such as jobs and heartbeats

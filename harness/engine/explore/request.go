@@ -33,9 +33,8 @@ type Client struct {
 	Saw      func(body []byte) // is called for each answer; may be nil
 	Limit    *throttle.Limit   // for the harness itself: waits for the rate limit of the service; may be nil
 
-	sent    atomic.Int64 // counts requests
-	assumed assumptions
-	hear    func(request, answer http.Header) // may be nil
+	sent atomic.Int64                      // counts requests
+	hear func(request, answer http.Header) // may be nil
 }
 
 // HearHeaders shows a function the headers of each attempt that is answered.
@@ -102,9 +101,6 @@ func (c *Client) sendOnce(ctx context.Context, cs Case, r Request) (a Attempt) {
 	read := c.Contract.Read(c.received(a))
 	if read.Status != a.Status {
 		a.Status, a.Received = read.Status, a.Status
-	}
-	if read.Guessed != "" {
-		c.assumed.add(c.Contract.Meanings.Assumption(c.received(a), read.Guessed))
 	}
 	return a
 }

@@ -19,22 +19,16 @@ const Shared = -1
 
 // StageOptions configure a stage.
 type StageOptions struct {
-	// DSN reaches the actors' database without a proxy, to ask which sessions wait for which; "" if they use none.
-	DSN string
 	// Quiet is how long an actor may do nothing that the stage can see before the others go on without it; default 2 s.
 	// FindLateSteps raises it for a request that pauses by itself.
 	Quiet time.Duration
 	// Params shows bound parameters in schedules. They may hold secrets.
 	Params bool
-	// Redis is the address of the actors' Redis server; "" if they use none.
-	Redis string
-	// MySQL is the address of the actors' MySQL server for Go's driver; "" if they use none.
-	MySQL string
 	// Expires is how long a key of Redis lives at most that may expire between two steps. Others are stored answers, which outlive every request.
 	Expires time.Duration
 	// Consumer says that the actors deliver messages, for the words of notes.
 	Consumer bool
-	// Stores is for the harness itself. It takes the place of DSN, Redis and MySQL.
+	// Stores are those of the actors. The caller closes them.
 	Stores *store.Set
 }
 
@@ -104,9 +98,6 @@ func NewStage(ctx context.Context, o StageOptions) (*Stage, error) {
 	}
 	s := &Stage{opts: o, stores: o.Stores, touches: map[string]schedule.Footprint{}}
 	s.jobs.init()
-	if s.stores == nil {
-		s.stores = storesAt(ctx, o.DSN, o.Redis, o.MySQL)
-	}
 	if err := prepare(ctx, s.stores); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}

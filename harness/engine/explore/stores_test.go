@@ -18,6 +18,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	mysqlstore "github.com/idemstorm/idemstorm/harness/store/mysql"
+	redisstore "github.com/idemstorm/idemstorm/harness/store/redis"
 	"github.com/idemstorm/idemstorm/harness/store/server/mysql"
 	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
@@ -75,7 +77,7 @@ func database(t *testing.T) string {
 }
 
 func TestTheReductionHidesNoOutcomeOfMySQL(t *testing.T) {
-	server, err := mysql.Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+	server, err := mysql.StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "log"), mysql.Name)
 	must(t, err)
 	defer server.Stop()
 	admin, err := sql.Open("mysql", server.DSN(server.Addr()))
@@ -88,7 +90,8 @@ CREATE FUNCTION readk() RETURNS int READS SQL DATA RETURN (SELECT v FROM k WHERE
 		_, err := admin.ExecContext(ctx, "DELETE FROM u; DELETE FROM k; DELETE FROM child; DELETE FROM parent; INSERT INTO u VALUES (1, 0); INSERT INTO k VALUES (1, 0); INSERT INTO parent VALUES (1)")
 		return err
 	}
-	stage, err := explore.NewStage(t.Context(), explore.StageOptions{DSN: database(t), MySQL: server.DSN(server.Addr())})
+	mysql := mysqlstore.At(server.DSN(server.Addr()))
+	stage, err := explore.NewStage(t.Context(), explore.StageOptions{Stores: setOf(t, mysql)})
 	must(t, err)
 	defer stage.Close(t.Context())
 	var clients []*sql.DB
@@ -96,7 +99,7 @@ CREATE FUNCTION readk() RETURNS int READS SQL DATA RETURN (SELECT v FROM k WHERE
 		proxy, err := mysqlwire.Listen(mysqlwire.Options{Upstream: server.Addr(), Follow: true})
 		must(t, err)
 		defer proxy.Close()
-		must(t, proxy.SetController(stage.MySQLGate(actor)))
+		must(t, proxy.SetController(mysql.Translate(stage.Process("", "", actor).Controller())))
 		db, err := sql.Open("mysql", server.DSN(proxy.Addr()))
 		must(t, err)
 		defer db.Close()
@@ -154,7 +157,8 @@ func inRedis(t *testing.T, expires time.Duration, db int) (*explore.Stage, *gore
 	must(t, err)
 	must(t, server.Start(t.Context()))
 	t.Cleanup(func() { _ = server.Kill() })
-	stage, err := explore.NewStage(t.Context(), explore.StageOptions{DSN: database(t), Redis: server.Addr(), Expires: expires})
+	keys := redisstore.At(server.Addr())
+	stage, err := explore.NewStage(t.Context(), explore.StageOptions{Stores: setOf(t, keys), Expires: expires})
 	must(t, err)
 	t.Cleanup(func() { _ = stage.Close(context.Background()) })
 	connect := func(addr string) *goredis.Client {
@@ -168,7 +172,7 @@ func inRedis(t *testing.T, expires time.Duration, db int) (*explore.Stage, *gore
 		proxy, err := rediswire.Listen(rediswire.Options{Upstream: server.Addr(), Follow: true})
 		must(t, err)
 		t.Cleanup(func() { _ = proxy.Close() })
-		must(t, proxy.SetController(stage.RedisGate(actor)))
+		must(t, proxy.SetController(keys.Translate(stage.Process("", "", actor).Controller())))
 		clients = append(clients, connect(proxy.Addr()))
 	}
 	return stage, connect(server.Addr()), clients

@@ -24,9 +24,8 @@ func (got *answer) record(a *history.Attempt) {
 
 // answerFilter takes from answers what the history keeps.
 type answerFilter struct {
-	kept    string                         // a header that is wanted in any case
-	roles   map[string]contract.HeaderRole // of the headers so far
-	guessed []string                       // names with the role HeaderGuessed that the history does not have yet
+	kept  string                         // a header that is wanted in any case
+	roles map[string]contract.HeaderRole // of the headers so far
 
 	headText string // of the last answer; most have the head of the one before, and differ only in their bodies
 	ofHead   answer // what follows from that head alone
@@ -65,9 +64,6 @@ func (a *answerFilter) records(c *contract.Contract, status int, name string) bo
 	if !known {
 		role = c.RoleOf(name)
 		a.roles[name] = role
-		if role == contract.HeaderGuessed {
-			a.guessed = append(a.guessed, name)
-		}
 	}
 	return role == contract.HeaderUnknown || role == contract.HeaderReplayed
 }

@@ -120,7 +120,6 @@ type driver struct {
 	finished *finished
 	progress *progress
 	open     openList // operations with a key that lack a final answer
-	guessed  sync.Map // names of the headers that have a note NoteHeaderGuessed
 	result   Result
 
 	completed sync.Map // of sameRequest; see isFinal

@@ -224,14 +224,7 @@ func (s *sender) receive(ctx context.Context, replica int, method string) (answe
 	if err != nil {
 		return answer{}, err
 	}
-	got := s.answers.take(whole, &s.d.Contract)
-	for _, name := range s.answers.guessed {
-		if _, noted := s.d.guessed.LoadOrStore(name, true); !noted {
-			s.d.Writer.Note(history.Note{AtNS: s.d.now(), Kind: history.NoteHeaderGuessed, Text: name})
-		}
-	}
-	s.answers.guessed = nil
-	return got, nil
+	return s.answers.take(whole, &s.d.Contract), nil
 }
 
 // findCause names why an attempt failed. timeout is the cause of a passed deadline.

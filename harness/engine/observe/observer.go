@@ -57,7 +57,7 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 	o := &Observer{bed: bed, opened: time.Now()}
 	o.workerLine = sync.OnceValue(func() string { return t.Project().WorkerLine(t.Start.Command) })
 	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
-		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: !target.Has(t, target.NoGuesses),
+		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...),
 		MayLose:   slices.Concat(t.Mail.Kinds(mailbox.Lost), t.LosableCalls(), t.PublishedTo(effect.MessagesTo, target.MayBeLost)),
 		MayRepeat: append(t.Mail.Kinds(mailbox.Repeated), t.PublishedTo(effect.MessagesTo, target.MayBeRepeated)...),
 		Shared:    t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,

@@ -17,7 +17,7 @@ import (
 // withoutService is a runner whose operations get new keys, and change nothing.
 func withoutService(t *testing.T) *runner {
 	t.Helper()
-	running, err := target.Parse("idemstorm.yaml", []byte("version: 2\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}"))
+	running, err := target.Parse("idemstorm.yaml", []byte("version: 6\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}"))
 	if err != nil {
 		t.Fatal(err)
 	}

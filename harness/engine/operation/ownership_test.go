@@ -44,7 +44,7 @@ var owned = []struct {
 const runJobs, awaitConsumers = "explore.Stage.RunJobs", "testbed.Testbed.AwaitConsumers"
 
 // Package keeper calls these through an interface. All are released.
-var ofProcess = []string{"target.Replica.Start", "target.Replica.Stop", "target.Replica.Kill", "target.Replica.RestartExited", "process.Process.Kill"}
+var ofProcess = []string{"target.Replica.Start", "target.Replica.Stop", "target.Replica.Kill", "process.Process.Kill"}
 
 func load(t *testing.T, folders ...string) []*packages.Package {
 	for i := range folders {

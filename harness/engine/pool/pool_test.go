@@ -60,7 +60,7 @@ func TestAProbeGetsTheLogLinesOfItsOwnTurn(t *testing.T) {
 }
 
 func TestALogReachesItsProbeWithoutWhatWasTyped(t *testing.T) {
-	text := []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /orders}\n")
+	text := []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /orders}\n")
 	file := filepath.Join(t.TempDir(), "shop.yaml")
 	first, err := target.Parse(file, text)
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
@@ -40,9 +39,9 @@ func CalledCompanions(bed *testbed.Testbed) (n int) {
 }
 
 // UnjudgedCalls lists the calls that may be repeated unseen, because their service has no once. Where effects are
-// compared, the ledger asks about a repeated call by itself. It does not for a file of version 1, where it guesses.
+// compared, the ledger asks about a repeated call by itself.
 func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
-	if comparesEffects && target.Has(bed.Target, target.NoGuesses) {
+	if comparesEffects {
 		return nil
 	}
 	return bed.Ledger.Uncounted()

@@ -246,11 +246,7 @@ func (a Answer) String() string {
 		a.Body = a.secrets.JSON(a.Body)
 	}
 	text := strings.Join(strings.Fields(history.Text(a.Body)), " ")
-	text = strings.TrimSpace(fmt.Sprintf("%s %s", contract.StatusName(a.Received.Status), strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
-	if a.Reading.Guessed != "" {
-		text += fmt.Sprintf(" (assumed from its words: answers.%s)", a.Reading.Guessed)
-	}
-	return text
+	return strings.TrimSpace(fmt.Sprintf("%s %s", contract.StatusName(a.Received.Status), strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
 }
 
 // Refusal says which field of the target file to correct if a request under a fresh key failed; "" if it succeeded.

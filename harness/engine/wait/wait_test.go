@@ -49,7 +49,7 @@ func TestFreeJobsEndWithTheirQueueAndThenASilence(t *testing.T) {
 }
 
 func TestTrafficWaitsForAWorkerThatHasFallenBehind(t *testing.T) {
-	file, err := target.Parse("idemstorm.yaml", []byte("version: 2\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [ls]}"))
+	file, err := target.Parse("idemstorm.yaml", []byte("version: 6\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [ls]}"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,6 @@ const (
 	HeaderUnknown  HeaderRole = iota // only the answers can show it
 	HeaderReplayed                   // by the HTTP standard, or declared
 	HeaderVaries                     // by a standard, declared, or seen in the controls
-	HeaderGuessed                    // it varies, by a word in its name
 )
 
 // RoleOf returns the role of a header.
@@ -52,8 +51,6 @@ func (c *Contract) RoleOf(name string) HeaderRole {
 		return HeaderVaries
 	case hasName(resultHeaders, name):
 		return HeaderReplayed
-	case m.Undeclared != ByControls && !RepeatsHeader(name):
-		return HeaderGuessed
 	}
 	return HeaderUnknown
 }

@@ -10,9 +10,9 @@ import (
 )
 
 // Meanings say how to read answers whose status does not tell how the request ended. The zero value takes each status as
-// it was recorded, which is right for the runs of earlier versions.
+// it was recorded, as a sender of webhooks does.
 type Meanings struct {
-	Undeclared string  `json:"undeclared,omitempty"` // how other answers are read: ByWords or ByControls
+	Undeclared string  `json:"undeclared,omitempty"` // ByControls, or other answers are read by their status alone
 	Success    []Match `json:"success,omitempty"`
 	Refusal    []Match `json:"refusal,omitempty"`
 	TryAgain   []Match `json:"try_again,omitempty"`
@@ -44,11 +44,8 @@ func (c Contract) RecoveryAfterFault() time.Duration {
 	return c.Recovery
 }
 
-// How undeclared answers are read.
-const (
-	ByWords    = "words"    // by the guesses for target files of version 1
-	ByControls = "controls" // by their status, if they look like the answers to undisturbed requests
-)
+// ByControls reads undeclared answers by their status, if they look like the answers to undisturbed requests.
+const ByControls = "controls"
 
 // Received is an answer as the service sent it.
 type Received struct {
@@ -70,11 +67,9 @@ func (a Received) header(name string) string {
 
 // Reading is what an answer means.
 type Reading struct {
-	Answer  Answer
-	Status  int    // the status that says the same in HTTP. It is for rules: people are shown the one that was received
-	Guessed string // the declaration that a guess stands in for: refusal or try_again
-	Error   bool   // it is unclear, but its protocol says that it is no success
-	Unsure  bool   // it was guessed to be a refusal only because none of its words is known
+	Answer Answer
+	Status int  // the status that says the same in HTTP. It is for rules: people are shown the one that was received
+	Error  bool // it is unclear, but its protocol says that it is no success
 }
 
 // Read returns the meaning of an answer. Clients use it to decide whether to retry, and the judge reads the recorded
@@ -99,9 +94,6 @@ func (c *Contract) Read(a Received) Reading {
 		}
 		return Reading{Answer: AnswerTryAgain, Status: status}
 	default:
-		if m.Undeclared == ByWords {
-			return c.guess(a)
-		}
 		if m.Undeclared == ByControls && status == http.StatusOK {
 			status = cmp.Or(streamedStatus(a.Body), status)
 		}
@@ -154,11 +146,6 @@ func (m *Meanings) Question(a Received) string {
 // Declaration is the value of the field answers that gives an answer a meaning: success, refusal or try_again.
 func (m *Meanings) Declaration(a Received, meaning string) string {
 	return fmt.Sprintf("{%s: [%s]}", meaning, m.propose(a))
-}
-
-// Assumption names the declaration that a guess stands in for.
-func (m *Meanings) Assumption(a Received, guessed string) string {
-	return "answers: " + m.Declaration(a, guessed) + ", guessed from the words of that answer"
 }
 
 // Accepts is Allows for an answer that was received with one status, and may be read as another. A row cannot name a

@@ -41,7 +41,7 @@ type Spec struct {
 func (d Spec) Contract() Contract {
 	c := Contract{
 		Routes: d.Routes, StaleAfter: d.StaleAfter, Deadline: d.Deadline, MaxTTL: MaxTTL, Claims: d.Claims, Recovery: d.Recovery, Traced: d.Traced,
-		Unstated: maps.Clone(d.Unseen), Meanings: Meanings{Undeclared: ByWords},
+		Unstated: maps.Clone(d.Unseen),
 	}
 	if c.Unstated == nil {
 		c.Unstated = map[string]string{}
@@ -193,12 +193,4 @@ func (p Profile) hasOtherMeaning(s Situation, status int) bool {
 		alike := r.Situation == OtherInFlight && s == OtherRequest || r.Situation == AfterFailure && s == AfterRefusal || r.Situation == AfterRefusal && s == AfterFailure
 		return r.Situation != s && !alike && r.Does == Refuses && slices.Contains(r.Status, status)
 	})
-}
-
-// ConflictStatuses are the statuses that can mean "in progress" or "refused".
-func ConflictStatuses() (statuses []int) {
-	for _, rule := range mayBeInFlight {
-		statuses = append(statuses, rule.Status)
-	}
-	return statuses
 }

@@ -97,6 +97,3 @@ func (t Totals) addRedis(ctx context.Context, addr string) error {
 	}
 	return err
 }
-
-// InRedis tells whether the total is of numbers in Redis.
-func (s Sum) InRedis() bool { return strings.HasPrefix(s.Table, RedisTable+".") }

@@ -5,15 +5,11 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
-
-// fewValues is up to how many values a column has that tells kinds of rows apart, such as a state or a currency.
-const fewValues = 8
 
 // Table is a table with its rows.
 type Table struct {
@@ -35,16 +31,6 @@ SELECT string_agg(format('SELECT %L, concat_ws(''/'', NULL%s)::text, (SELECT jso
 FROM tables LEFT JOIN keys USING (oid) WHERE name = ANY($1)`
 	mysqlKeySQL = `SELECT column_name AS name FROM information_schema.columns WHERE table_schema = database() AND table_name = '%s' AND column_key = 'PRI' ORDER BY ordinal_position`
 )
-
-// ReadTables reads tables of the database.
-func (s Stores) ReadTables(ctx context.Context, names []string) (map[string]Table, error) {
-	r, err := s.OpenTotals(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("read tables: %w", err)
-	}
-	defer r.Close(ctx)
-	return r.ReadTables(ctx, names)
-}
 
 // ReadTables reads tables of the database.
 func (r *TotalsReader) ReadTables(ctx context.Context, names []string) (tables map[string]Table, err error) {
@@ -110,61 +96,4 @@ func mysqlTable(ctx context.Context, tx *sql.Tx, name string) (t Table, err erro
 		return nil
 	})
 	return t, err
-}
-
-// TotalChange is by how much the rows of a table differ from before in one column, all differences taken as positive. So it does not matter which seat a request got, but
-// it does how often money went from one account to another.
-// ok is false if the tables have other keys, such as random ones.
-func (t Table) TotalChange(before Table, column string) (by float64, ok bool) {
-	old := map[string]string{}
-	for _, row := range before.Rows {
-		old[row.Key] = row.At(column)
-	}
-	for _, row := range t.Rows {
-		value, known := old[row.Key]
-		if !known {
-			return 0, false
-		}
-		was, _ := ParseAmount(value) // NULL counts as 0
-		is, _ := ParseAmount(row.At(column))
-		by += math.Abs(is - was)
-	}
-	return by, len(old) == len(t.Rows)
-}
-
-// CountExtraRows counts the rows that a table has more than another one, of the kinds that both have. A kind is given by the columns that have few values in the other
-// one. So a payment that stands there twice counts, and the note that a duplicate was refused does not.
-func (t Table) CountExtraRows(other Table) (more int) {
-	values := map[string]map[string]bool{}
-	for _, row := range other.Rows {
-		for column, value := range row.Values {
-			if values[column] == nil {
-				values[column] = map[string]bool{}
-			}
-			values[column][value] = true
-		}
-	}
-	var columns []string
-	for column, list := range values {
-		if len(list) <= fewValues {
-			columns = append(columns, column)
-		}
-	}
-	slices.Sort(columns)
-	kinds := func(rows []Row) map[string]int {
-		count := map[string]int{}
-		for _, row := range rows {
-			kind := ""
-			for _, column := range columns {
-				kind += row.Values[column] + "\n"
-			}
-			count[kind]++
-		}
-		return count
-	}
-	here := kinds(t.Rows)
-	for kind, n := range kinds(other.Rows) {
-		more += max(0, here[kind]-n)
-	}
-	return more
 }

@@ -24,16 +24,6 @@ type Sum struct {
 	Days          float64 // the sum is of dates, in days, and one request moves a date by about as many; 0 for numbers
 }
 
-// Place is what not_compared names to leave the total out.
-func (s Sum) Place() string { return strings.TrimSuffix(s.Table+"."+s.Column, ".") }
-
-// Equal tells whether two changes of a sum are the same, as far as the precision of the sum tells. times is how many changes they are made of.
-// Dates are equal within half of what a request adds: months differ in length, and the clock goes on.
-func (t Totals) Equal(of Sum, a, b, times float64) bool {
-	const precision = 1e-15 // of a float64, several times over
-	return math.Abs(a-b) <= of.Days/2+1e-6+(1+times)*precision*math.Abs(t[of])
-}
-
 // tablesSQL begins a query about the tables that the harness may read, and their primary keys. The views of information_schema would take a hundred times longer.
 const tablesSQL = `WITH tables AS (
 	SELECT c.oid, nspname AS schema, relname AS name FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -91,14 +81,6 @@ type TotalsReader struct {
 // smallTable is up to how many rows a table has whose rows are worth reading.
 const smallTable = 50_000
 
-// ReadSmallTables reads the rows of the tables that had a few at the last Read.
-func (r *TotalsReader) ReadSmallTables(ctx context.Context) (map[string]Table, error) {
-	if len(r.small) == 0 {
-		return map[string]Table{}, nil
-	}
-	return r.ReadTables(ctx, r.small)
-}
-
 // OpenTotals connects to the database. The caller must Close the reader.
 func (s Stores) OpenTotals(ctx context.Context) (r *TotalsReader, err error) {
 	r = &TotalsReader{stores: s}
@@ -123,15 +105,6 @@ func (s Stores) ReadTotals(ctx context.Context) (Totals, error) {
 	}
 	defer r.Close(ctx)
 	return r.Read(ctx)
-}
-
-// Since is how much each total has changed. A table may be new.
-func (t Totals) Since(before Totals) (changed Totals) {
-	changed = Totals{}
-	for p, now := range t {
-		changed[p] = now - before[p]
-	}
-	return changed
 }
 
 // Read reads the totals. A table may have come since the last time.
@@ -165,23 +138,6 @@ func (s Stores) OtherDatabaseNames(ctx context.Context) (names []string, err err
 	}
 	defer r.Close(ctx)
 	return r.others(ctx)
-}
-
-// DeferredTriggers are the triggers that run functions of the service at COMMIT.
-func (s Stores) DeferredTriggers(ctx context.Context) (names []string, err error) {
-	if s.SQL == "" || strings.HasPrefix(s.SQL, MySQL) {
-		return nil, nil
-	}
-	r, err := s.OpenTotals(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close(ctx)
-	const sql = `SELECT coalesce(array_agg(DISTINCT tgname::text), '{}') FROM pg_trigger WHERE tginitdeferred AND NOT tgisinternal`
-	if err := r.conn.QueryRow(ctx, sql).Scan(&names); err != nil {
-		return nil, fmt.Errorf("list the triggers: %w", err)
-	}
-	return names, nil
 }
 
 func (r *TotalsReader) others(ctx context.Context) (names []string, err error) {
@@ -234,24 +190,7 @@ func (r *TotalsReader) addSQL(ctx context.Context, totals Totals) error {
 }
 
 // These queries write the query for the greatest id of each table.
-const (
-	maxIDsSQL = tablesSQL + `
-SELECT string_agg(format('SELECT %L AS name, max(%I)::float8 AS id FROM %I.%I', schema || '.' || name, attname, schema, name), ' UNION ALL ')
-FROM tables t JOIN pg_index ON indrelid = t.oid JOIN pg_attribute ON attrelid = t.oid AND attnum = ANY (indkey)
-WHERE indisprimary AND atttypid = ANY ('{int2,int4,int8}'::regtype[])`
-	mysqlMaxIDsSQL = `SELECT /*+ SET_VAR(group_concat_max_len = 10000000) */ replace(group_concat(concat('SELECT ', quote(table_name), ' AS name, max("', column_name, '") + 0e0 AS id FROM "', table_name, '"') SEPARATOR ' UNION ALL '), '"', char(96))
-FROM information_schema.columns WHERE table_schema = database() AND column_key = 'PRI' AND data_type IN ('smallint', 'mediumint', 'int', 'bigint')`
-)
-
-// ReadMaxIDs returns the greatest number among the primary keys of each table that has numbers.
-func (s Stores) ReadMaxIDs(ctx context.Context) (ids map[string]float64, err error) {
-	r, err := s.OpenTotals(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close(ctx)
-	return r.numbers(ctx, maxIDsSQL, mysqlMaxIDsSQL, "(name, id) FROM (%s) t WHERE id IS NOT NULL")
-}
+const ()
 
 // numbers lets the database write a query for its tables, and returns the names and numbers that this query finds. members says what to take from it.
 func (r *TotalsReader) numbers(ctx context.Context, postgres, mysql, members string) (found map[string]float64, err error) {
@@ -357,9 +296,6 @@ type Drift struct {
 	With     string  `json:"with,omitempty"`  // another total that requests always change by as much; want is its change
 	Days     float64 `json:"days,omitempty"`  // the total is of dates, which one request moves by about as many days
 }
-
-// Sum is what the total is of.
-func (d Drift) Sum() Sum { return Sum{Table: d.Table, Column: d.Column, Moved: d.Moved, Days: d.Days} }
 
 // DriftTable is the table that counterexamples name for a total.
 const DriftTable = "total of"

@@ -18,7 +18,7 @@ import (
 const accounts = `CREATE TABLE accounts (id int PRIMARY KEY, cents int, "order" numeric(10, 2), customer_id int)`
 
 func TestTotalsShowWhatMovesBetweenRows(t *testing.T) {
-	server, err := mysql.Start(t.Context(), filepath.Join(t.TempDir(), "mysql.log"))
+	server, err := mysql.StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "mysql.log"), mysql.Name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,7 @@ type CrashResult struct {
 	Violating  int           `json:"violating"`
 	Afterwards []Violation   `json:"afterwards,omitempty"` // found in the rows of all requests together, not in those of a single point
 	Open       []string      `json:"open,omitempty"`
-	Assumed    []string      `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
+	Assumed    []string      `json:"assumed,omitempty"`     // what the verdict takes for granted
 	NotChecked []string      `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Notes      []string      `json:"notes,omitempty"`       // remarks that do not leave the claim open
 	Took       time.Duration `json:"took_ns"`

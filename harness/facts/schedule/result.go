@@ -35,7 +35,7 @@ type Result struct {
 	Afterwards  []Violation    `json:"afterwards,omitempty"`  // found in the rows of all requests together, not in those of a single schedule
 	Opaque      []string       `json:"opaque,omitempty"`      // statements that may touch anything, so that they commute with none
 	Open        []string       `json:"open,omitempty"`        // what leaves the claim open, each once
-	Assumed     []string       `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
+	Assumed     []string       `json:"assumed,omitempty"`     // what the verdict takes for granted
 	NotChecked  []string       `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Unseen      []Unseen       `json:"unseen,omitempty"`      // answers without a statement
 	Took        time.Duration  `json:"took_ns"`

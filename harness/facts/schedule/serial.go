@@ -1,10 +1,5 @@
 package schedule
 
-import (
-	"slices"
-	"strconv"
-)
-
 // Damage says what a violation costs. Greater is worse.
 type Damage int
 
@@ -27,27 +22,6 @@ type Comparison struct {
 	Amount float64          `json:"amount,omitempty"` // by which the sum of a column is wrong, against the nearest order
 	Orders []string         `json:"orders,omitempty"` // one for each column
 	Lines  []ComparisonLine `json:"lines,omitempty"`
-}
-
-// HasWrongValue says whether a row that was there before ended with a value that it has after no serial order.
-func (c Comparison) HasWrongValue() bool {
-	return slices.ContainsFunc(c.Lines, func(l ComparisonLine) bool { return l.Changed && !slices.Contains(l.Then, l.Here) })
-}
-
-// HasExtraRows says whether a schedule left more rows of a kind than every serial order, which leaves some too.
-func (c Comparison) HasExtraRows() bool {
-	return slices.ContainsFunc(c.Lines, func(l ComparisonLine) bool {
-		here, most := count(l.Here), 0
-		for _, then := range l.Then {
-			most = max(most, count(then))
-		}
-		return l.Added && most > 0 && here > most
-	})
-}
-
-func count(rows string) int {
-	n, _ := strconv.Atoi(rows)
-	return n
 }
 
 // ComparisonLine is an answer, a value of a row, or the number of new rows.

@@ -99,7 +99,7 @@ type Verdict struct {
 	Losses      *Losses   `json:"losses,omitempty"` // of a scenario that weakens durability
 	Gates       []Gate    `json:"gates,omitempty"`
 	Doubts      []string  `json:"doubts,omitempty"`      // reasons not to trust the run, such as a limit that was hit; they make it inconclusive
-	Assumed     []string  `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
+	Assumed     []string  `json:"assumed,omitempty"`     // what the verdict takes for granted
 	NotChecked  []string  `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Interrupted bool      `json:"interrupted,omitempty"` // stopped by a signal: the recorded part was judged, and the verdict is inconclusive
 	Partial     bool      `json:"partial,omitempty"`     // a file of the run is damaged: the readable part was judged, and the doubts name the rest

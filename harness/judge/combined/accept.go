@@ -1,7 +1,6 @@
 package combined
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -24,20 +23,7 @@ func (r Route) isMeantBy(a target.Accepted) bool {
 }
 
 func (r Route) isNamed(name string) bool {
-	return name == r.Name || name == r.Title || slices.Contains(result.SplitNames(r.Former), name)
-}
-
-// Renamed gives the pairs of some entries the names that their routes have now. names has those by the former ones.
-func Renamed(entries []target.Accepted, names map[string]string) []target.Accepted {
-	entries = slices.Clone(entries)
-	for i, a := range entries {
-		entries[i].Pair = slices.Clone(a.Pair)
-		for n, name := range a.Pair {
-			route := strings.TrimPrefix(name, "another ")
-			entries[i].Pair[n] = strings.TrimSuffix(name, route) + cmp.Or(names[route], route)
-		}
-	}
-	return entries
+	return name == r.Name || name == r.Title
 }
 
 // HasHarms reports whether an entry accepts single harms, and not whole checks.
@@ -125,12 +111,12 @@ func addEntry(entries []target.Accepted, a target.Accepted) []target.Accepted {
 
 // goneHarms are the entries with only those harms that the test has looked for, and has not found.
 func (r Result) goneHarms(findings []Finding) (entries []target.Accepted) {
-	for i, a := range Renamed(r.Accept, r.Renamed) {
+	for _, a := range r.Accept {
 		routes := slices.DeleteFunc(slices.Clone(r.everyRoute()), func(route Route) bool { return !route.isMeantBy(a) })
 		if !HasHarms(a) || !r.hasLookedFor(a, routes) {
 			continue
 		}
-		gone := r.Accept[i]
+		gone := a
 		gone.Harms = slices.DeleteFunc(slices.Clone(a.Harms), func(harm string) bool {
 			return slices.ContainsFunc(findings, func(f Finding) bool {
 				there := slices.ContainsFunc(routes, func(route Route) bool { return route.Name == f.Route })

@@ -72,7 +72,7 @@ func TestADuplicateThatNeverGaveUpIsAQuestionUntilItIsDeclined(t *testing.T) {
 
 func TestWorkForAnAbsentWorkerIsAQuestionUntilItIsDeclined(t *testing.T) {
 	for declined, exit := range map[string]int{"job": 5, "worker": 0} {
-		e := duty.Execution{LeftTo: []string{"mailer"}, Obstacles: []duty.Obstacle{duty.NoProgram}, OwesAll: true}
+		e := duty.Execution{LeftTo: []string{"mailer"}, Obstacles: []duty.Obstacle{duty.NoProgram}}
 		v := Result{Declined: []string{declined}, Stages: []Stage{{Name: "check", Fits: true, Execution: &e}, searched("explore")}}.Judge()
 		if v.Exit != exit || exit == 5 && !strings.Contains(v.Questions[0].Text, "mailer") {
 			t.Errorf("without %s: exit code %d, with %v", declined, v.Exit, v.Questions)
@@ -88,12 +88,12 @@ func TestAGapStaysOpenAlthoughItsStageHasTickedItsKind(t *testing.T) {
 		exit      int
 		status    duty.Status // "" if its line stays
 	}{
-		"version 5":     {&duty.Execution{HasJob: true, OwesAll: true}, "pair", 5, duty.Open},
-		"declined":      {&duty.Execution{HasJob: true, OwesAll: true}, "job", 0, duty.Declined},
-		"version 4":     {&duty.Execution{HasJob: true}, "", 0, duty.OutOfReach},
-		"without a job": {&duty.Execution{OwesAll: true}, "", 0, ""},
-		"may repeat":    {&duty.Execution{HasJob: true, OwesAll: true, Repeats: true}, "", 0, ""},
-		"no duties":     {nil, "", 0, ""},
+		"open":             {&duty.Execution{HasJob: true}, "pair", 5, duty.Open},
+		"declined":         {&duty.Execution{HasJob: true}, "job", 0, duty.Declined},
+		"saved as excused": {&duty.Execution{HasJob: true, Settled: []duty.Duty{{Kind: duty.Job, Text: gap.Text(), Status: duty.OutOfReach}}}, "", 0, duty.OutOfReach},
+		"without a job":    {&duty.Execution{}, "", 0, ""},
+		"may repeat":       {&duty.Execution{HasJob: true, Repeats: true}, "", 0, ""},
+		"no duties":        {nil, "", 0, ""},
 	} {
 		search := searched("explore")
 		search.Did, search.Gaps, search.NotChecked = []duty.Kind{duty.Job}, []duty.Gap{gap}, []string{gap.String()}
@@ -120,7 +120,7 @@ func TestOnlyTheDelayedJobsOfOtherRoutesKeepTheirLine(t *testing.T) {
 
 func TestAnotherQuestionHidesNoHarmThatATrialHasShown(t *testing.T) {
 	for obstacle, questions := range map[duty.Obstacle]int{duty.UnprovenTotal: 2, duty.RefusedAtLimit: 2, duty.FailedTrial: 1} {
-		check := Stage{Name: "check", Fits: true, Execution: &duty.Execution{OwesAll: true}, Gaps: []duty.Gap{{Obstacle: obstacle}}}
+		check := Stage{Name: "check", Fits: true, Execution: &duty.Execution{}, Gaps: []duty.Gap{{Obstacle: obstacle}}}
 		alone := Result{Stages: []Stage{check, searched("explore")}}.Judge()
 		beside := Result{Stages: []Stage{check, searched("explore"), {Name: "race", NotRun: "it did not start"}}}.Judge()
 		if alone.Exit != 5 || len(beside.Questions) != questions {

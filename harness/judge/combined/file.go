@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
-	"github.com/idemstorm/idemstorm/harness/facts/result"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // File is the name of a test's own file in its folder.
@@ -73,14 +71,4 @@ func Load(dir string) (s Saved, err error) {
 	}
 	s.upgrade()
 	return s, nil
-}
-
-// upgrade sets the fields that earlier releases did not save.
-func (s *Saved) upgrade() {
-	s.Network.Unnamed = s.Verdict.Unnamed
-	for i := range s.Stages {
-		stage := &s.Stages[i]
-		d := verdict.Ask(result.SavedQuestions(stage.Open, stage.Questions)...)
-		stage.Open, stage.Questions, stage.Skipped = d.Open, d.Questions, stage.Skipped || result.SavedAsSkipped(stage.NotRun)
-	}
 }

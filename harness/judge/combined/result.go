@@ -34,8 +34,7 @@ type Result struct {
 	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
 	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested
 
-	Renamed       map[string]string `json:"renamed,omitempty"`         // the names of routes of all shards, by those of earlier releases
-	InOtherShards int               `json:"in_other_shards,omitempty"` // routes that those test. Then this shard may pass without a route
+	InOtherShards int `json:"in_other_shards,omitempty"` // routes that those test. Then this shard may pass without a route
 
 	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema or settings, on which a failure may rest
 

@@ -22,7 +22,6 @@ type Route struct {
 
 	KeyHeader string `json:"key_header,omitempty"` // in which its recorded request has a key
 
-	Former     string `json:"former,omitempty"`      // its names in earlier releases, such as POST /events #2, with "; " between them
 	Equal      int    `json:"equal,omitempty"`       // further recorded requests that were seen to do the same
 	EqualNames string `json:"equal_names,omitempty"` // of those that have another type or path, with "; " between them
 
@@ -41,7 +40,6 @@ type RouteVerdict struct {
 
 // Of is the result of one route by itself.
 func (r Result) Of(route Route) Result {
-	r.Accept = Renamed(r.Accept, r.Renamed)
 	r.Routes, r.Request = nil, route.Title
 	all := r.Stages
 	r.Stages = nil

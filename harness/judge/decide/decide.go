@@ -1,5 +1,5 @@
 // Package decide says what follows from a difference and its proofs: an entry of the ledger, and for a question the
-// lines that answer it. It recommends a line only for a proof. No name counts, except in target files of version 1.
+// lines that answer it. It recommends a line only for a proof. No name counts.
 package decide
 
 import (
@@ -9,7 +9,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/judge/legacy"
 	"github.com/idemstorm/idemstorm/harness/provider/mailbox"
 )
 
@@ -43,7 +42,6 @@ var Table = []Row{
 	asks("a call is doubled after the test has set a time back, which may have changed its key", "",
 		func(c Case) bool { return c.Rekeyed }, askAboutKey),
 	{When: "the place is declared or shown to be work", Account: result.AccountViolation, applies: isWork},
-	{When: "the file is of version 1, whose releases let the place pass", Account: result.AccountDeclared, applies: isLegacy},
 
 	// What the test has not seen.
 	asks("the place may hold the records of an unknown job library, and the work shows elsewhere", notCompared,
@@ -94,10 +92,6 @@ var Table = []Row{
 }
 
 func isWork(c Case) bool { return c.Class == effect.Effect }
-
-func isLegacy(c Case) bool {
-	return c.File.Guess && (legacy.Harmless(c.Difference) && !c.BySize || legacy.Unseen(c.Difference)) && !c.In(c.File.Once)
-}
 
 func isLost(c Case) bool     { return isLostCall(c) || c.Destination() != "" && !c.More }
 func isLostCall(c Case) bool { return c.Store == effect.Calls && !c.More }

@@ -57,7 +57,8 @@ type Execution struct {
 
 	Gaps      []Gap      `json:"-"` // of all stages
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
-	OwesAll   bool       `json:"owes_all,omitempty"` // no obstacle excuses a duty, as from version 5 of target files
+
+	Settled []Duty `json:"-"` // of a saved test, which has passed without them; they keep their status
 }
 
 // Shown is what a stage after the check adds to an execution.
@@ -105,16 +106,13 @@ const (
 	Open       Status = "open"
 	Done       Status = "done"
 	Declined   Status = "declined"
-	OutOfReach Status = "out-of-reach" // see Execution.OwesAll
+	OutOfReach Status = "out-of-reach" // no trial applies, such as one with room in a number that may be no limit
 )
 
 // Of lists the duties that apply to an execution.
 func Of(e Execution) (duties []Duty) {
 	add := func(applies bool, kind Kind, stage, text string) {
 		d := Duty{Kind: kind, Text: text, Stage: stage, Status: Open, Why: e.whyOutOfReach(kind)}
-		if d.Why != "" && !e.OwesAll {
-			d.Status = OutOfReach
-		}
 		switch kind {
 		case Limit:
 			e.weighLimit(&d)
@@ -142,7 +140,13 @@ func Of(e Execution) (duties []Duty) {
 	if once && len(e.IdleWorkers) > 0 {
 		duties = append(duties, dutyOfIdle(e.IdleWorkers))
 	}
-	return append(duties, e.dutiesOfGaps()...)
+	duties = append(duties, e.dutiesOfGaps()...)
+	for i, d := range duties {
+		if at := slices.IndexFunc(e.Settled, func(s Duty) bool { return s.Kind == d.Kind && s.Text == d.Text }); at >= 0 {
+			duties[i].Status, duties[i].Why = e.Settled[at].Status, e.Settled[at].Why
+		}
+	}
+	return duties
 }
 
 // SawHarm reports whether a trial has shown harm that the test cannot confirm.

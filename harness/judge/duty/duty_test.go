@@ -57,7 +57,7 @@ func TestATransactionJoinsEffectsAndEachStoreNeedsAStep(t *testing.T) {
 	}
 }
 
-func TestAnObstacleExcusesOneDutyAndAddsNone(t *testing.T) {
+func TestAnObstacleExplainsOneDutyAndAddsNone(t *testing.T) {
 	for _, row := range obstacles {
 		e := Execution{Effects: []string{"orders"}, Obstacles: []Obstacle{row.is}}
 		if got := Of(e); len(got) != 2 {
@@ -65,14 +65,9 @@ func TestAnObstacleExcusesOneDutyAndAddsNone(t *testing.T) {
 		}
 		e.ClaimEnds, e.Consumes, e.HasTimers, e.Shared = true, true, true, "stock"
 		e.LeftTo, e.Delays = []string{"mailer"}, []string{"queue"}
-		excused := slices.DeleteFunc(Of(e), func(d Duty) bool { return d.Status == Open })
-		if len(excused) != 1 || excused[0].Kind != row.blocks || excused[0].Why != row.is.Why() {
-			t.Errorf("%s excuses %v", row.is, excused)
-		}
-		e.OwesAll = true
 		for _, d := range Of(e) {
 			if d.Status != Open || (d.Why == row.why) != (d.Kind == row.blocks) {
-				t.Errorf("%s in a file of version 5: %v", row.is, d)
+				t.Errorf("%s: %v", row.is, d)
 			}
 		}
 	}

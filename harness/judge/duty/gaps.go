@@ -48,7 +48,7 @@ var gaps = map[Obstacle]Duty{
 	},
 	LastingLock: {
 		Kind: Overlap, Stage: "explore", Text: "a lock that expires during the job",
-		Why: "that needs a target file of version 5",
+		Why: "an earlier release ran this test; test again",
 	},
 	Unwatched: {
 		Kind: File, Stage: "explore", Text: "what races and faults make the service write to",
@@ -103,10 +103,7 @@ func (e Execution) ownGaps() []Gap {
 func (e Execution) dutiesOfGaps() (duties []Duty) {
 	for _, g := range e.ownGaps() {
 		d := gaps[g.Obstacle]
-		d.Text, d.Status, d.isGap = g.Text(), OutOfReach, true
-		if e.OwesAll {
-			d.Status = Open
-		}
+		d.Text, d.Status, d.isGap = g.Text(), Open, true
 		duties = append(duties, d)
 	}
 	return duties

@@ -48,7 +48,7 @@ func (e Execution) limited() string { return cmp.Or(e.Shown.Doubled, e.Stock.Pla
 // weighLimit gives that duty the result of its trial.
 func (e Execution) weighLimit(d *Duty) {
 	counted := e.Stock.Counted || e.Shown.Counted || e.Stock.SendsOne && e.Shown.Raised == ""
-	owed := e.OwesAll && (counted || e.Shown.Raised == Raced || e.Shown.Raised == Unfinished) // then no flag stops the retry
+	owed := counted || e.Shown.Raised == Raced || e.Shown.Raised == Unfinished // then no flag stops the retry
 	switch raised := e.Shown.Raised; {
 	case raised == Held, raised.isDoubled() && !owed:
 		d.Status, d.Why = Done, ""

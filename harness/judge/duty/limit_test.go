@@ -41,28 +41,26 @@ func TestAPassThatRestsOnALimitAsksOrSaysSo(t *testing.T) {
 	for _, c := range []struct {
 		stock   Stock
 		raised  Raised
-		owesAll bool
 		want    Status
 		assumes bool
 	}{
-		{stock, Held, true, Done, false},
-		{stock, Repeated, true, Open, true},
-		{stock, Raced, true, Open, true},
-		{stock, "", true, Open, false},
-		{stock, Refused, true, "", true},
-		{stock, Repeated, false, Done, true},
-		{stock, "", false, OutOfReach, false},
-		{flag, Repeated, true, Done, true},
-		{flag, Raced, true, Open, true},
-		{rising, Held, true, "", false},
-		{rising, Repeated, true, Open, true},
-		{rising, Unfinished, true, Open, true},
-		{rising, "", true, "", true},
-		{rising, Refused, true, "", true},
-		{one, "", true, Open, false},
-		{one, Repeated, true, Done, true},
+		{stock, Held, Done, false},
+		{stock, Repeated, Open, true},
+		{stock, Raced, Open, true},
+		{stock, "", Open, false},
+		{stock, Refused, "", true},
+		{flag, Repeated, Done, true},
+		{flag, "", OutOfReach, false},
+		{flag, Raced, Open, true},
+		{rising, Held, "", false},
+		{rising, Repeated, Open, true},
+		{rising, Unfinished, Open, true},
+		{rising, "", "", true},
+		{rising, Refused, "", true},
+		{one, "", Open, false},
+		{one, Repeated, Done, true},
 	} {
-		e := Execution{Stock: c.stock, Shown: Shown{Room: Room{Raised: c.raised}}, OwesAll: c.owesAll}
+		e := Execution{Stock: c.stock, Shown: Shown{Room: Room{Raised: c.raised}}}
 		if got := statusOf(Limit, e); got != c.want || (len(e.Assumptions()) > 0) != c.assumes {
 			t.Errorf("%+v: %q, %q", c, got, e.Assumptions())
 		}
@@ -74,7 +72,7 @@ func TestANumberThatIsReadAndThenChangedNeedsARival(t *testing.T) {
 	write := []schedule.Step{{Footprint: schedule.WriteFootprint("public.goods")}}
 	for n, steps := range [][]schedule.Step{slices.Concat(read, write), slices.Concat(write, read), nil} {
 		want := []Status{Open, "", Open}[n]
-		e := Execution{Totals: []string{"goods"}, Obstacles: []Obstacle{NoRival}, OwesAll: true}
+		e := Execution{Totals: []string{"goods"}, Obstacles: []Obstacle{NoRival}}
 		e.Shown = FirstUses(steps, e.Totals)
 		if got := statusOf(Pair, e); got != want {
 			t.Errorf("%+v: %q, want %q", e.Shown, got, want)

@@ -51,7 +51,7 @@ func TestALockMustNameOneRowAndNotTheOther(t *testing.T) {
 }
 
 func TestARouteThatMayRepeatStillOwesTheRaceOnAnOverwrittenRow(t *testing.T) {
-	duties := Of(Execution{Repeats: true, OwesAll: true, Gaps: []Gap{{Obstacle: Overwritten, At: "purses.credit"}}})
+	duties := Of(Execution{Repeats: true, Gaps: []Gap{{Obstacle: Overwritten, At: "purses.credit"}}})
 	if len(duties) != 1 || duties[0].Status != Open || duties[0].IsAmong([]Kind{Pair}) {
 		t.Errorf("got %+v, want one open duty that no other pair closes", duties)
 	}

@@ -52,15 +52,13 @@ func (ca *callSet) purposeOfCall(table string) ground {
 		return assumedWork("The service asks that host first, and the test's invented answer never shows an earlier call.")
 	case isGET(table) && !ca.passesOnID(table):
 		return assumedWork("A GET should only read, but some hosts act on it.")
-	case ca.tables.soundsLikeBookkeeping(Place{Table: pathWords.Replace(table)}), !inEach((*measured).isAboutOperation):
+	case !inEach((*measured).isAboutOperation):
 		return assumedWork("The call may only read, or report on its attempt.")
 	case inEach((*measured).addressesDocument):
 		return assumedWork("Its path ends with the id of the operation, so the call may only replace a document.")
 	}
 	return shownWork
 }
-
-var pathWords = strings.NewReplacer("/", " ", "-", " ")
 
 // sentCall is the part of a call that tells a read from a write.
 type sentCall struct {

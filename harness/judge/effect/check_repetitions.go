@@ -111,7 +111,7 @@ func (cc *controlCheck) executesAgain(a aspect, d Difference, again *tally, else
 // of seats does. Gaps in other numbers may cost nothing.
 func (cc *controlCheck) usesUpNumbers(p Place) bool {
 	n, numbers := cc.idColumns.numbering[p]
-	if !numbers || cc.answers.keepsAnswers(n.table) || cc.tables.soundsLikeBookkeeping(p) {
+	if !numbers || cc.answers.keepsAnswers(n.table) {
 		return false
 	}
 	now := cc.controls.fresh[0].now

@@ -316,12 +316,11 @@ func TestOnlyWorkShowsThatRequestsWithoutAKeyShareAnAnswer(t *testing.T) {
 	}
 }
 
-func TestASizeAndANameLeadToNoPassInAFileOfVersion1(t *testing.T) {
+func TestASizeAndANameLeadToNoPass(t *testing.T) {
 	t.Parallel()
 	c, _ := compose(1, 0, habits["a meter of bytes"])
 	c.name = strings.NewReplacer("size", "bytes").Replace
 	f := c.record()
-	f.Declared.Guess = true
 	if j := c.judge(f); len(j.Violated) > 0 || len(j.Open) == 0 {
 		t.Errorf("want a question, got %+v", j)
 	}

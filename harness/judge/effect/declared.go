@@ -22,7 +22,6 @@ type Declared struct {
 	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
 	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
 	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key
-	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
 	Consumer    bool     `json:"consumer,omitempty"`     // the operations are messages
 
 	AuditsReplays bool `json:"audits_replays,omitempty"` // by its profile, a replay writes an audit row of its own kind

@@ -71,9 +71,6 @@ func (dp *dependencies) isAmountOfWork(a aspect) bool {
 // mayCountInKey reports whether an amount in a store of keys may be a statistic. That only rises, and
 // counts by one or stands beside the work.
 func (dp *dependencies) mayCountInKey(a aspect) bool {
-	if dp.declared.Guess {
-		return dp.tables.soundsLikeBookkeeping(a.Place)
-	}
 	hasOtherWork := slices.ContainsFunc(dp.controls.usual, func(other aspect) bool { return other.Table != a.Table })
 	return (hasOtherWork || dp.isStepOfOne(a)) && talliesOf(dp.controls.fresh, a).all(func(t *tally) bool { return t.net.Sign() > 0 })
 }

@@ -64,7 +64,7 @@ func (ds *describer) newDifference(a aspect, during Kind, seen ...*tally) Differ
 	if d.Store.holdsRows() && len(ds.controls.fresh) > 0 {
 		d.Claim = a.Column == "" && (ds.answers.keepsAnswers(a.Table) || ds.dependencies.holdsOnlyKeys(a.Table))
 		d.State = !d.Sum && !d.Usual && ds.work.isState(a.Place)
-		d.Asked = a.Column == "" && !ds.tables.soundsLikeBookkeeping(a.Place) && ds.dependencies.holdsValueOfRequest(a.Table)
+		d.Asked = a.Column == "" && ds.dependencies.holdsValueOfRequest(a.Table)
 	}
 	d.OnlyTrace = d.Sum && d.Usual && len(ds.controls.fresh) > 0 && ds.work.isOnlyTrace(a.Place, during)
 	if d.Store == Calls && len(ds.controls.fresh) > 0 {

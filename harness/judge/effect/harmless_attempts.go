@@ -28,10 +28,9 @@ func (rs *ruleSet) learnAttempts() {
 	}
 }
 
-// mayLog reports whether requests without work change an aspect too. A file of version 1 goes by its name.
+// mayLog reports whether requests without work change an aspect too.
 func (rs *ruleSet) mayLog(a aspect) bool {
-	return talliesOf(rs.controls.noWork, a).all((*tally).nonzero) || talliesOf(rs.controls.invalid, a).all((*tally).nonzero) ||
-		rs.tables.soundsLikeBookkeeping(a.Place)
+	return talliesOf(rs.controls.noWork, a).all((*tally).nonzero) || talliesOf(rs.controls.invalid, a).all((*tally).nonzero)
 }
 
 // countsAttempts reports whether learnAttempts has found an aspect, or the new rows that hold it.

@@ -67,7 +67,7 @@ func (f Facts) mayHoldKinds(table string) bool {
 	d := f.Declared
 	executions, repetitions := f.singleRequests()
 	hasOwnRules := slices.Contains(d.Elsewhere, table) && !slices.Contains(d.Counted, table)
-	if d.Guess || hasOwnRules {
+	if hasOwnRules {
 		return false
 	}
 	if slices.ContainsFunc(slices.Concat(executions, repetitions), func(w *Window) bool { return w.edits(table) }) {

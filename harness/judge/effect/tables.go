@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/facts/delta"
-	"github.com/idemstorm/idemstorm/harness/judge/legacy/names"
 )
 
 // tableSet knows how the store of each table behaves. The meter adds the tables that it meets in later windows.
@@ -65,9 +64,4 @@ func (ts *tableSet) learnExpiringLists(f Facts) {
 			ts.expires[table] = false
 		}
 	}
-}
-
-// soundsLikeBookkeeping serves only files of version 1.
-func (ts *tableSet) soundsLikeBookkeeping(p Place) bool {
-	return ts.declared.Guess && ts.stores[p.Table] != Messages && names.Bookkeeping(p.Table, p.Column, ts.stores[p.Table].HoldsKeys())
 }

@@ -1,11 +1,9 @@
 package invariant
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
-	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/decide"
 )
@@ -83,22 +81,6 @@ func (ix *index) asksAboutCall(res *checked) bool {
 		res.doubt, res.asked, res.questions = decide.Rekeyed.Text, true, result.AddQuestions(res.questions, decide.Rekeyed)
 	}
 	return ix.effects.MayRekey
-}
-
-// judgeDrift is for runs of version 1. It looks at totals that differ from those of the same requests one after the other: those that changed more than they should (again), or less. They say
-// nothing new if keys are accused already.
-func (ix *index) judgeDrift(res *checked, again bool) {
-	if res.count > 0 {
-		return
-	}
-	for _, d := range ix.set.Drift {
-		if d.Again == again {
-			row := history.Row{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: map[string]string{"changed by": evidence.Amount(d.By), "expected": evidence.Amount(d.Want)}}
-			v := violation{Sentence: d.String(), Expected: evidence.Amount(d.Want), Seen: evidence.Amount(d.By), Rows: []history.Row{row}}
-			v.Amount = d.Column != ""
-			res.addViolation(v)
-		}
-	}
 }
 
 // otherSources are the executions by their owner that each source of evidence shows beside the one that orders were made from.

@@ -2,17 +2,15 @@ package invariant
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/idemstorm/idemstorm/harness/judge/decide"
 
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/decide"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
@@ -58,8 +56,6 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 			found := effectViolation(d)
 			v.violations[id] = append(v.violations[id], found)
 			v.contexts[found.Sentence], proven[id] = d.Context, append(proven[id], d)
-		case result.AccountDeclared:
-			v.assume(d)
 		default:
 			v.ask(id, decided.Question)
 		}
@@ -72,19 +68,6 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		leadWithState(&v.violations[idAtMostOnce][0], v.lost[0], doubled)
 	}
 	return v
-}
-
-// assume applies the guess of a target file of version 1, which stands for its declaration.
-func (v *effectVerdict) assume(d effect.Difference) {
-	v.assumed = schedule.AddNew(v.assumed, fmt.Sprintf(
-		"%s is bookkeeping. To confirm this, write not_compared: [%s]. If it is an effect, write once: [%[2]s]", d.Place, d.Declaration()))
-	entries := slices.Clone(v.Ledger)
-	for i, e := range entries {
-		if e.Account == result.AccountQuestion && e.Why == d.Sentence {
-			entries[i].Account, entries[i].Rule, entries[i].Why = result.AccountDeclared, "version", "a file of version 1 takes it for bookkeeping"
-		}
-	}
-	v.Ledger = result.Ledger{}.Add(entries...)
 }
 
 func (v *effectVerdict) ask(id string, q result.Question) {

@@ -34,7 +34,7 @@ const besideAnOpenOne = "# beside an open one"
 // judgeRedemption judges a crash point of a service whose rows show no key. Its attempts got these statuses; 0 is lost.
 func judgeRedemption(t *testing.T, lines string, work func(*shop), statuses ...int) invariant.Judgement {
 	t.Helper()
-	file, err := target.Parse("codes.yaml", []byte("version: 2\nstart: {command: [x]}\nrequest: {path: '/{{unique}}'}\n"+lines))
+	file, err := target.Parse("codes.yaml", []byte("version: 6\nstart: {command: [x]}\nrequest: {path: '/{{unique}}'}\n"+lines))
 	if err != nil {
 		t.Fatal(err)
 	}

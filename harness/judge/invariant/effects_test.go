@@ -124,9 +124,6 @@ func TestNamesAndUntouchedRowsNeverChangeAVerdict(t *testing.T) {
 		if got := verdictOf(f, alike); got != h.want {
 			t.Errorf("%s: %s, want %s", name, got, h.want)
 		}
-		if f.Declared.Guess = true; h.want != inconclusive && verdictOf(f, alike) != h.want {
-			t.Errorf("%s: a guess of version 1 has changed the verdict %s", name, h.want)
-		}
 	}
 }
 
@@ -179,12 +176,16 @@ func TestADeclarationDecidesAnAmbiguousPlace(t *testing.T) {
 	}
 }
 
-func TestAGuessOfVersion1IsNamed(t *testing.T) {
+func TestTheNameOfALogIsAQuestionUnlessASavedRunHasGuessedIt(t *testing.T) {
 	f := recordShop(habits["a row for each request"].habit, strings.NewReplacer("parcels", "request_log").Replace, 5, 0, false)
-	f.Declared.Guess = true
-	j := invariant.JudgeEffects(effect.Classify(f).CompareRun())
-	if len(j.Violated)+len(j.Open) > 0 || len(j.Assumed) != 1 || !strings.Contains(j.Assumed[0], "not_compared: [request_log]") {
-		t.Errorf("%+v", j)
+	if j := invariant.JudgeEffects(effect.Classify(f).CompareRun()); len(j.Violated) > 0 || len(j.Open) == 0 {
+		t.Errorf("today: %+v", j)
+	}
+	invariant.SavedGuesses([]string{
+		"request_log is bookkeeping. To confirm this, write not_compared: [request_log]. If it is an effect, write once: [request_log]",
+	}).DeclarePlaces(&f.Declared)
+	if j := invariant.JudgeEffects(effect.Classify(f).CompareRun()); len(j.Violated)+len(j.Open) > 0 {
+		t.Errorf("saved: %+v", j)
 	}
 }
 

@@ -95,7 +95,7 @@ func answersOf(c contract.Contract) []contract.Answer {
 	for _, rule := range c.Answers {
 		list = append(list, rule.Answer)
 	}
-	if len(c.Meanings.TryAgain) > 0 || c.Meanings.Undeclared == contract.ByWords {
+	if len(c.Meanings.TryAgain) > 0 {
 		list = append(list, contract.AnswerTryAgain)
 	}
 	slices.Sort(list)

@@ -68,15 +68,6 @@ func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
 	return list
 }
 
-// JudgeLatency sets the gates of a run that JudgeRun has judged, from its summaries alone. If requests left late, the
-// service did not get the planned load, so no gate passes or fails. JudgeLimits reads the history, and can decide more.
-func JudgeLatency(gates []Gate, run *verdict.Run) {
-	run.Verdict.Gates = JudgeGates(gates, run.Latency)
-	if len(run.Late) > 0 {
-		run.Verdict.DistrustGates(run.Late[0])
-	}
-}
-
 // Gates are all limits of a scenario.
 type Gates struct {
 	Latency   []Gate

@@ -72,7 +72,7 @@ func TestALateGeneratorPutsOnlyLatenciesInDoubt(t *testing.T) {
 				Quantiles: []stats.Quantile{{Q: 0.5, Known: true, Low: time.Second, High: time.Second}},
 			}}}
 			JudgeRun(s.input(), &run)
-			JudgeLatency(c.gates, &run)
+			JudgeLimits(Gates{Latency: c.gates}, s.input(), &run)
 			if got := run.Verdict.Exit(); got != want || late != (len(run.Late) == 1) {
 				t.Errorf("%s, late %v: exit %d, want %d; %q", name, late, got, want, run.Late)
 			}

@@ -134,7 +134,7 @@ func (ix *index) wrongHeader(original, replay *attempt, res *checked) string {
 		name, facts := h.names[v.name], h.facts[v.name]
 		stable := slices.Contains(stableHeaders, name) ||
 			slices.ContainsFunc(ix.contract.Meanings.ReplayedHeaders, func(n string) bool { return strings.EqualFold(n, name) })
-		if facts.own && !stable || facts.role == contract.HeaderVaries || facts.role == contract.HeaderGuessed {
+		if facts.own && !stable || facts.role == contract.HeaderVaries {
 			continue
 		}
 		wrong := "without the header " + name

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
@@ -83,7 +84,7 @@ func newIndex(in Input) *index {
 		racesErasure: in.racesErasure,
 		removed:      map[name]bool{}, crash: crash{safe: -1, strike: -1},
 	}
-	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
+	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]result.Question{}}
 	ix.effects = judgeEffects(in.Effects)
 	for _, body := range in.Contract.Meanings.InProgress {
 		ix.passing[ix.bodies.hash([]byte(body))] = true

@@ -14,15 +14,14 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
-// readings are the guesses and the open questions about the answers of a run.
+// readings are the assumptions and the open questions about the answers of a run.
 type readings struct {
 	assumed   []string
 	questions []result.Question
-	headers   []string                          // that are not compared, because of their names
 	unsure    map[history.Ref]contract.Received // the answers that may be no refusals, although they were read as such
 	unclear   map[history.Ref]unclear
-	conflicts map[uint64]conflict // by body
-	guessed   map[*scope]*Guess   // the keys whose successes may all report a fault
+	conflicts map[uint64]result.Question // about the answers that can mean "in progress" or "refused", by body
+	guessed   map[*scope]*Guess          // the keys whose successes may all report a fault
 
 	limited     bool // a rate limit has refused a request
 	lateByLimit bool // so final answers came after the bound
@@ -34,13 +33,6 @@ func (a *attempt) rateLimited() bool { return contract.RateLimited(int(a.receive
 type unclear struct {
 	answer  contract.Received
 	isError bool // of GraphQL or JSON-RPC
-}
-
-// conflict is an answer whose status can mean "in progress" or "refused".
-type conflict struct {
-	question   result.Question
-	assumption string // if its words say "in progress"
-	used       bool   // recovers has relied on the assumption
 }
 
 // mostLines bounds the questions and the assumptions: the text of an answer may differ for each key.
@@ -59,7 +51,7 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 	if sc := a.op.scope; sc.route != nil && !sc.varied {
 		route = sc.route.ID
 	}
-	got, meanings, r := received(route, e), &ix.contract.Meanings, &ix.readings
+	got, r := received(route, e), &ix.readings
 	read := ix.answers.read(got)
 	kept := func() contract.Received { // the reader of the history uses its buffer again
 		got.Body = slices.Clone(got.Body)
@@ -67,24 +59,16 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 	}
 	a.out, a.means, a.status = returned, meaningOf(read.Answer), int16(read.Status)
 	r.limited = r.limited || a.rateLimited()
-	if read.Guessed != "" {
-		r.assumed = addLine(r.assumed, meanings.Assumption(got, read.Guessed))
-	}
 	switch {
 	case read.Answer == contract.AnswerUnclear:
 		a.out, a.status, r.unclear[a.ref()] = lost, 0, unclear{kept(), read.Error}
-	case read.Unsure, read.Answer == contract.AnswerRejected && ix.mayMeanInProgress(e.Body):
+	case read.Answer == contract.AnswerRejected && ix.mayMeanInProgress(e.Body):
 		r.unsure[a.ref()] = kept()
 	case read.Answer == contract.AnswerRefused:
 		body := ix.bodies.hash(e.Body)
-		if _, known := r.conflicts[body]; known {
-			return
+		if _, known := r.conflicts[body]; !known {
+			r.conflicts[body] = ix.questionAboutAnswer(got, "")
 		}
-		c := conflict{question: ix.questionAboutAnswer(got, "")}
-		if meanings.Undeclared != contract.ByControls && contract.IsInProgress(e.Body) {
-			ix.passing[body], c.assumption = true, meanings.Assumption(got, "try_again")
-		}
-		r.conflicts[body] = c
 	}
 }
 
@@ -244,15 +228,6 @@ func (a *attempt) class() int {
 // report adds the questions and the assumptions to a verdict. While a question is open, the rules that compare answers
 // with executions have not passed.
 func (r *readings) report(v *verdict.Verdict) {
-	var used []string
-	for _, c := range r.conflicts {
-		if c.used && c.assumption != "" {
-			used = append(used, c.assumption)
-		}
-	}
-	for _, line := range slices.Sorted(slices.Values(used)) {
-		r.assumed = addLine(r.assumed, line)
-	}
 	if r.lateByLimit {
 		v.NotChecked = append(slices.Clip(v.NotChecked), "how soon keys get their final answers, because retries waited for the rate limit (429)")
 	}
@@ -271,10 +246,6 @@ func (r *readings) report(v *verdict.Verdict) {
 		case executedNotRefused.ID:
 			if len(r.questions) > 0 && f.Status == result.Held {
 				f.Status, f.Why, f.Asked = result.Inconclusive, whyUnclear, true
-			}
-		case replayFidelity.ID:
-			if names := slices.Compact(slices.Sorted(slices.Values(r.headers))); len(names) > 0 && f.Looked > 0 {
-				v.Assumed = append(v.Assumed, fmt.Sprintf("answers: {varying_headers: [%s]}, guessed from these names", strings.Join(names, ", ")))
 			}
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
-// withControls is a contract of version 2, for a service that answered two undisturbed requests so.
+// withControls is the contract of a service that answered two undisturbed requests so.
 func withControls(c contract.Contract, success func(id int) reply) contract.Contract {
 	got := func(r reply) contract.Received {
 		return contract.Received{Route: contract.ServiceRoute, Status: r.status, Headers: r.headers, Body: []byte(r.body)}
@@ -109,24 +109,19 @@ func TestAnAnswerToADuplicateNeedsNoDeclarationIfEachMeaningIsLegal(t *testing.T
 	wantVerdict(t, "without an execution", replies(c, 0, orderAnswer(7), paid, again), verdict.ExitViolated, "no execution")
 }
 
-func TestOlderFilesKeepTheirGuessesAndNameThem(t *testing.T) {
-	c := profile("ietf")
-	for text, exit := range map[string]int{
-		"Request in progress": verdict.ExitHeld, "Solicitud en curso": verdict.ExitInconclusive, "insufficient funds": verdict.ExitViolated,
-	} {
-		v := wantVerdict(t, text, replies(c, 1, orderAnswer(7), busy(text), orderAnswer(7).then(1, 60)), exit, "")
-		if len(v.Assumed) != 1 || !strings.Contains(v.Assumed[0], text) {
-			t.Errorf("%s: assumed %q", text, v.Assumed)
+func TestTheGuessesOfASavedRunBecomeItsDeclarations(t *testing.T) {
+	for meaning, exit := range map[string]int{"try_again": verdict.ExitHeld, "refusal": verdict.ExitViolated} {
+		c := profile("ietf")
+		c.Meanings.Undeclared = "words"
+		guesses := SavedGuesses([]string{
+			"answers: {" + meaning + `: [{status: 200, json: {"error": "busy", "success": false}}]}, guessed from the words of that answer`,
+			"answers: {varying_headers: [X-Runtime]}, guessed from these names", "the clock does not jump",
+		})
+		if guesses.DeclareAnswers(&c.Meanings); len(guesses) != 2 || c.RoleOf("X-Runtime") != contract.HeaderVaries {
+			t.Errorf("%q gave %+v", guesses, c.Meanings)
 		}
+		wantVerdict(t, meaning, replies(c, 1, orderAnswer(7), busy("busy"), orderAnswer(7).then(1, 60)), exit, "")
 	}
-
-	in := replies(c, 1, orderAnswer(7), orderAnswer(7).then(1, 60))
-	events := []history.Event{{Note: &history.Note{Kind: history.NoteHeaderGuessed, Text: "X-Runtime"}}}
-	for e := range in.Events {
-		events = append(events, e)
-	}
-	in.Events = sequence(events, nil)
-	wantVerdict(t, "header", in, verdict.ExitHeld, "varying_headers: [X-Runtime]}, guessed")
 }
 
 func TestTheStatusesOfAnOldRunAreNotReadAgain(t *testing.T) {

@@ -151,7 +151,7 @@ func (ix *index) judgeSettled(sc *scope, from, drained int64, res *checked) (unk
 		case ambiguous && ix.contract.Meanings.Undeclared == contract.ByControls && p.last.answer() == contract.AnswerRefused:
 			unclear = true
 			if len(res.questions) < mostLines {
-				res.questions = result.AddQuestions(res.questions, ix.readings.conflicts[p.last.body].question)
+				res.questions = result.AddQuestions(res.questions, ix.readings.conflicts[p.last.body])
 			}
 		case ambiguous:
 			unknown = whyTwoMeanings
@@ -185,9 +185,6 @@ func (ix *index) judgeSettled(sc *scope, from, drained int64, res *checked) (unk
 					v.OfAnswer = ix.promisesNoReplay()
 					v.Harm = "A duplicate of a finished " + ix.contract.Words().Request + " is always " + p.last.answered()
 				}
-				c := ix.readings.conflicts[p.last.body]
-				c.used = true
-				ix.readings.conflicts[p.last.body] = c
 			}
 			v.Expected, v.Seen = fmt.Sprintf("%s within %s", expected, ix.limits.Recovery), seen
 			res.addViolationIn(sc.faults, v)

@@ -80,8 +80,6 @@ func (ix *index) addNote(n *history.Note) {
 	switch n.Kind {
 	case history.NoteInterrupted:
 		ix.interrupted = true
-	case history.NoteHeaderGuessed:
-		ix.readings.headers = append(ix.readings.headers, n.Text)
 	case history.NoteFlag:
 		ix.flags = append(ix.flags, flag{at: n.AtNS, name: n.Flag, on: n.Value})
 	case history.NoteCommitsSafe:

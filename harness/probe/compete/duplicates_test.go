@@ -201,7 +201,7 @@ func (l *library) usage() duty.Usage {
 
 // limitLines are what a report would say about the duty Limit: that it is open or done, and else what a pass assumes.
 func limitLines(stock duty.Stock, o Outcome) (lines []string) {
-	e := duty.Execution{Effects: []string{"loans"}, Stock: stock, Shown: o.Shown, Gaps: o.Gaps, OwesAll: true}
+	e := duty.Execution{Effects: []string{"loans"}, Stock: stock, Shown: o.Shown, Gaps: o.Gaps}
 	for _, d := range duty.Of(e) {
 		switch {
 		case d.Kind != duty.Limit:

@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/store"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/target/renewal"
 )
 
@@ -88,7 +87,7 @@ func (s *session) findRefusal(ctx context.Context, pair Trial) (_ state, found b
 // Both requests must count the same rows: count(*) WHERE key = $1 only looks for a duplicate.
 func (s *session) mayHaveFarLimit(ctx context.Context, pair Trial) bool {
 	switch t := s.service.Target; {
-	case !s.Itself || !target.Has(t, target.AllDuties) || s.service.Slow:
+	case !s.Itself || s.service.Slow:
 		return false
 	case t.Rewind != "":
 		return true

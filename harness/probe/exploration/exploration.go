@@ -1,4 +1,4 @@
-// Package exploration has the released Exploration, which only joins the packages below it. Probes use those directly:
+// Package exploration has Exploration, which joins the packages below it for idemstorm explore. Probes use those directly:
 // rig has what they share, and search, pairs and crashes each own their state.
 package exploration
 
@@ -56,25 +56,14 @@ func (x *Exploration) Close(ctx context.Context) error { return x.rig.Close(ctx)
 // System makes a scenario ready for explore.Search and replays.
 func (x *Exploration) System(s explore.Scenario) explore.System { return x.rig.System(s) }
 
-// Reducible reports whether schedules that differ only in the order of commuting steps may be skipped; if not, why.
-func (x *Exploration) Reducible() (ok bool, why string) { return x.rig.Reducible() }
-
 // Processes is the number of server processes.
 func (x *Exploration) Processes() int { return x.rig.Processes() }
-
-// UsesOtherStores reports whether the service was connected to a store that its target file does not name.
-func (x *Exploration) UsesOtherStores() bool { return x.rig.UsesOtherStores() }
 
 // Scenario is the case that the exploration was opened for.
 func (x *Exploration) Scenario() (explore.Scenario, error) { return x.searcher.Scenario() }
 
 // Explore runs the schedules of a case and judges each of them. If o asks for a reduction, only a sound one is made.
 func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.Result, error) {
-	return x.searcher.Explore(ctx, o)
-}
-
-// ExploreAmounts is Explore, which compares the effects of each schedule.
-func (x *Exploration) ExploreAmounts(ctx context.Context, o explore.Options) (schedule.Result, error) {
 	return x.searcher.Explore(ctx, o)
 }
 
@@ -112,10 +101,3 @@ func (x *Exploration) ExplorePairs(ctx context.Context, o explore.Options, begin
 func (x *Exploration) Crash(ctx context.Context, o crashes.Options) (schedule.CrashResult, error) {
 	return x.points.Crash(ctx, o)
 }
-
-// The released names of its options and results. Other released types embed them under these names.
-type (
-	ExploreOptions = rig.Options
-	CrashOptions   = crashes.Options
-	Luck           = search.Luck
-)

@@ -4,13 +4,14 @@ import (
 	"os"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func TestInvalidOptionsAreRefused(t *testing.T) {
 	t.Parallel()
-	if err := (exploration.CrashOptions{Faults: []string{"nothing"}}).Validate(); err == nil {
+	if err := (crashes.Options{Faults: []string{"nothing"}}).Validate(); err == nil {
 		t.Error("an unknown fault was accepted")
 	}
 	data, err := os.ReadFile("../../../target/orderserver/target.yaml")
@@ -21,7 +22,7 @@ func TestInvalidOptionsAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, o := range []exploration.ExploreOptions{{Case: "nothing"}, {Endpoint: "nowhere"}, {Requests: 9}, {Isolation: "some"}} {
+	for _, o := range []rig.Options{{Case: "nothing"}, {Endpoint: "nowhere"}, {Requests: 9}, {Isolation: "some"}} {
 		o.Target = orderServer
 		if err := o.Validate(); err == nil {
 			t.Errorf("%+v was accepted", o)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestOnlyTheCompanionWithoutItsProgramIsLeftOut(t *testing.T) {
-	const text = `version: 4
+	const text = `version: 6
 start: {command: [serve]}
 companions:
   - {name: web, command: [sh, -c, pnpm dev], found: true}

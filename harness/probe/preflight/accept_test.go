@@ -10,8 +10,8 @@ import (
 func TestAcceptingKeepsCommentsAndLineEnds(t *testing.T) {
 	const entry = `{harms: ["doubled a #1"], reason: "b: c"}`
 	for before, after := range map[string]string{
-		"# ours\nversion: 4 # new":                       "# ours\nversion: 4 # new\naccept:\n  - @\n",
-		"accept: # none\nversion: 4\n":                   "accept: # none\n  - @\nversion: 4\n",
+		"# ours\nversion: 6 # new":                       "# ours\nversion: 6 # new\naccept:\n  - @\n",
+		"accept: # none\nversion: 6\n":                   "accept: # none\n  - @\nversion: 6\n",
 		"\uFEFFaccept:\n# why\n- reason: a\n":            "\uFEFFaccept:\n- @\n# why\n- reason: a\n",
 		"accept:\n\n    -   reason: a\n# end\nname: a\n": "accept:\n    - @\n\n    -   reason: a\n# end\nname: a\n",
 		"accept: [{reason: a}] # why\n":                  "accept: [@, {reason: a}] # why\n",

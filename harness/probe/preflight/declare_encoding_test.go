@@ -13,7 +13,7 @@ import (
 )
 
 func TestAnEditedTargetFileKeepsItsEncoding(t *testing.T) {
-	const before = "# Zoë\r\nversion: 5\r\nstart: {command: [sh]}\r\nrequest: {path: /}\r\n"
+	const before = "# Zoë\r\nversion: 6\r\nstart: {command: [sh]}\r\nrequest: {path: /}\r\n"
 	for _, e := range []encoding.Encoding{
 		unicode.UTF8, unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
 		unicode.UTF16(unicode.BigEndian, unicode.UseBOM), unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),

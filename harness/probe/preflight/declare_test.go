@@ -9,7 +9,7 @@ import (
 )
 
 func TestAnAnswerIsWrittenBesideTheComments(t *testing.T) {
-	const head = "version: 2 # now\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
+	const head = "version: 6 # now\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
 	list := result.Fix{Field: "not_compared", Value: "log", List: true}
 	wait := result.Fix{Field: "effects_within", Value: "5s"}
 	row := result.Fix{Field: "contract", Value: "{replay: {does: refuses, status: [409]}}"}
@@ -53,7 +53,7 @@ func TestAnAnswerIsWrittenBesideTheComments(t *testing.T) {
 
 func TestEachFixFitsIntoAFileThatACurlLineHasWritten(t *testing.T) {
 	text := `# More fields: docs/guides/target-file.md
-version: 3
+version: 6
 start:
   command: [npm, start]   # gets PORT and DATABASE_URL
   port: 3000
@@ -95,7 +95,7 @@ key: {in: body, name: id, format: uuid4}
 }
 
 func TestAnAnswerIsWrittenWithoutTheSecretsOfItsTest(t *testing.T) {
-	const text = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay, headers: {Cookie: '${IDEMSTORM_UNSET_COOKIE}'}}\n"
+	const text = "version: 6\nstart: {command: [serve]}\nrequest: {path: /pay, headers: {Cookie: '${IDEMSTORM_UNSET_COOKIE}'}}\n"
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

@@ -32,7 +32,7 @@ func (c *targetCheck) markJobLogs() service.LogMarks {
 // is never tested. It sends one more request only if the controls, which began at some marks, have left a stack trace.
 // The check ends if an answer of the test may be the reason.
 func (c *targetCheck) askAboutCrashedJob(ctx context.Context, since service.LogMarks, invented []string) {
-	if !target.Has(c.Target, target.AllDuties) || slices.Contains(c.Target.Untested, jobError) || process.Crash(since.Text()) == "" {
+	if slices.Contains(c.Target.Untested, jobError) || process.Crash(since.Text()) == "" {
 		return
 	}
 	logs := c.markJobLogs()

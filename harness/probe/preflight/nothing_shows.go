@@ -87,7 +87,7 @@ func (c *targetCheck) noteInVain(sent *sentSQL, afterSuccess bool) {
 // service would pass without having done its work.
 func (c *targetCheck) endIfWorkLacksRows(o *observe.Observer) (ended bool) {
 	table := o.Model().OnlyKeyIn()
-	if table == "" || !target.Has(c.Target, target.GuidedSetup) || slices.Contains(c.Target.Once, table) {
+	if table == "" || slices.Contains(c.Target.Once, table) {
 		return false
 	}
 	namesTable := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(table[strings.LastIndex(table, ".")+1:]) + `\b`)

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	plainOrder  = "version: 5\nstart:\n  command: [serve]\nrequest:\n  path: /orders\n  body: a=1\n"
+	plainOrder  = "version: 6\nstart:\n  command: [serve]\nrequest:\n  path: /orders\n  body: a=1\n"
 	signedOrder = plainOrder + "  headers:\n    X-Signature: sha256=0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a0a\n"
 	hmacHeaders = `headers: {X-Signature: "sha256={{signature}}"}}`
 )

@@ -27,7 +27,7 @@ func isRecordedRoute(t target.Target) bool { return t.Record != "" && !t.Records
 
 // mayPreferFile reports whether the project has a database file, which the service may use without the variable.
 func mayPreferFile(c Candidate) bool {
-	return target.Has(c.Target, target.GuidedSetup) && !c.Target.HasSchema() && mayTakeBackVariable(c) && testbed.HasDatabaseFile(c.Target)
+	return !c.Target.HasSchema() && mayTakeBackVariable(c) && testbed.HasDatabaseFile(c.Target)
 }
 
 func (c Candidate) withoutVariable() (_ Candidate, done bool) {

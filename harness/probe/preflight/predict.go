@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
@@ -15,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/store"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
+	pgstore "github.com/idemstorm/idemstorm/harness/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/store/statement"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -90,11 +90,11 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var statements explore.Observer
+	var statements pgstore.Observer
 	if err := statements.Watch(c.Bed.Attached()); err != nil {
 		return err
 	}
-	var sent [2][]explore.Observed
+	var sent [2][]pgstore.Observed
 	for i := range sent {
 		began := time.Now()
 		if _, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], key); err != nil {
@@ -122,7 +122,7 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 			return err
 		}
 	}
-	if i := slices.IndexFunc(sent[0], func(s explore.Observed) bool { return s.HidesRace(catalog) }); i >= 0 {
+	if i := slices.IndexFunc(sent[0], func(s pgstore.Observed) bool { return s.HidesRace(catalog) }); i >= 0 {
 		open = append(open, "the proxy cannot stop inside one message that reads, writes and commits: "+shortStatement(sent[0][i].SQL))
 	}
 	known := slices.DeleteFunc(service.StoresInUse(c.Bed), func(s service.Store) bool { return s.Kind == "" })

@@ -25,7 +25,7 @@ const withoutKills = "kills of the server do no harm. They are not tested, since
 // tryRestart reports whether it has restarted the server, after which the testbed is of no further use.
 func (c *targetCheck) tryRestart(ctx context.Context) (restarted bool, _ error) {
 	t := c.Target
-	lacksCrashPoints := target.Has(t, target.ShortTest) && len(c.Bed.Attached().Unordered()) > 0
+	lacksCrashPoints := len(c.Bed.Attached().Unordered()) > 0
 	if !t.Start.OneProcess || t.Running() || t.Consumes() || c.model == nil || len(t.Setup) == 0 && !lacksCrashPoints {
 		return false, nil
 	}

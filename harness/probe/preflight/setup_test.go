@@ -19,7 +19,7 @@ func searchIn(t *testing.T, lines string, files map[string]string, reaches map[s
 	t.Helper()
 	t.Setenv("DATABASE_URL", "")
 	dir := t.TempDir()
-	all := fstest.MapFS{"idemstorm.yaml": {Data: []byte("version: 4\nrecord: suite\nstart:\n  command: [serve]\n" + lines)}}
+	all := fstest.MapFS{"idemstorm.yaml": {Data: []byte("version: 6\nrecord: suite\nstart:\n  command: [serve]\n" + lines)}}
 	for name, text := range files {
 		all[name] = &fstest.MapFile{Data: []byte(text)}
 	}

@@ -166,8 +166,8 @@ func (s starts) on(ctx context.Context, t target.Target, processes int, send fun
 	return dir, errors.Join(lease.End(ctx, pool.Spoilt), ctx.Err())
 }
 
-// repair looks for the lines that get a refused request through. One that has worked before only needs its data back,
-// but released files try a new value first, which keeps all their stages.
+// repair looks for the lines that get a refused request through. One that has worked before only needs its data back.
+// Where the data cannot go back, it tries a new value first.
 func (c *targetCheck) repair(ctx context.Context) (err error) {
 	ranOut := c.refused.mayRepeatValue() && renew.MayHelp(c.Target, c.refused.answer.Status)
 	if ranOut && c.Target.MayRewind() && c.noteRanOut(renew.Refuses) {

@@ -84,7 +84,7 @@ const (
 // watchJobs looks for a worker while the check waits for its first job. That costs a service with a worker nothing, and
 // the check is the control: if its job is taken meanwhile, no worker was missing. The result waits for the search.
 func (s starts) watchJobs(ctx context.Context, bed *testbed.Testbed) (await func()) {
-	if s.failed == nil || !target.Has(s.target, target.GuidedSetup) || s.target.Running() {
+	if s.failed == nil || s.target.Running() {
 		return func() {}
 	}
 	checking, endOfCheck := context.WithCancel(ctx)

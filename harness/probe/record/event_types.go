@@ -27,7 +27,7 @@ func (group namesake) nameByTypes(all []*Kept) {
 		isShared := slices.Contains(names[:i], names[i]) || slices.Contains(names[i+1:], names[i])
 		isTaken := slices.ContainsFunc(all, func(other *Kept) bool { return other.Name == names[i] })
 		if names[i] != "" && !isShared && !isTaken {
-			k.Name, k.untyped = names[i], k.Name
+			k.Name = names[i]
 		}
 	}
 }

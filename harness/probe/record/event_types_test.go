@@ -15,12 +15,8 @@ func stored(field, word, order, sql string) deed {
 func TestEventsAreNamedByTheWordInWhichTheyDiffer(t *testing.T) {
 	pending, paid := stored("eventCode", "PENDING", "100042", "a"), stored("eventCode", "PAID", "100042", "b")
 	for _, deeds := range [][]deed{{pending, paid}, {paid, pending}} {
-		former := map[string]string{"POST /a PENDING": "POST /a (variant 1)", "POST /a PAID": "POST /a (variant 2)"}
-		kept := recordDeeds(t, deeds...).Kept
-		for _, k := range kept {
-			if len(kept) != 2 || !slices.Contains(k.Former, former[k.Name]) {
-				t.Errorf("%q, formerly %q", k.Name, k.Former)
-			}
+		if got := slices.Sorted(slices.Values(namesOf(recordDeeds(t, deeds...).Kept))); !slices.Equal(got, []string{"POST /a PAID", "POST /a PENDING"}) {
+			t.Errorf("%q", got)
 		}
 	}
 }
@@ -50,8 +46,8 @@ func TestATypeReplacesTheWorkInANameOnlyIfTheEventsShareARow(t *testing.T) {
 		held, freed := stored("eventCode", "HELD", "100042", "a"), stored("eventCode", "FREED", "100042", "a")
 		held.old, held.now, freed.old, freed.now = row("new", 55), row("HELD", 50), row("HELD", 50), row("FREED", 55)
 		kept := recordDeeds(t, held, freed).Kept
-		if !slices.Equal(namesOf(kept), want) || !slices.Contains(append(kept[0].Former, kept[0].Name), "POST /a (lowers ledger.n)") {
-			t.Errorf("%s: %q, formerly %q", number, namesOf(kept), kept[0].Former)
+		if !slices.Equal(namesOf(kept), want) {
+			t.Errorf("%s: %q", number, namesOf(kept))
 		}
 	}
 }

@@ -36,7 +36,7 @@ func targetWithSecrets(t *testing.T, typed ...redact.Typed) target.Target {
 	if err := os.WriteFile(filepath.Join(dir, ".env"), []byte("OFFICE="+envSecret+"\nREGION=europe\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const text = "version: 5\nstart: {command: [serve]}\nenv_file: .env\nlisten: true\nredact: [iban, bank]\n"
+	const text = "version: 6\nstart: {command: [serve]}\nenv_file: .env\nlisten: true\nredact: [iban, bank]\n"
 	of, err := target.Parse(filepath.Join(dir, "idemstorm.yaml"), []byte(text))
 	if err != nil {
 		t.Fatal(err)

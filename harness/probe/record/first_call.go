@@ -109,18 +109,3 @@ func (k *Kept) behaviourWith(work, upkeep []effect.Change) behaviour {
 
 // writesRows matches the form of a statement that may write, also if it has found nothing to do.
 var writesRows = regexp.MustCompile(`^(insert|update|delete|replace) `)
-
-// keepFormerName notes the name that earlier releases gave a first call beside a later one, such as
-// POST /orders (changes redis). Target files may hold it.
-func (of *route) keepFormerName(first, later *Kept) {
-	if first.folded {
-		return
-	}
-	first.folded = true
-	var copies []*Kept
-	for _, k := range append(slices.Clip(of.kept), later) {
-		copies = append(copies, new(*k))
-	}
-	nameOperations(copies)
-	first.Former = append(first.Former, copies[slices.Index(of.kept, first)].Name)
-}

@@ -88,10 +88,3 @@ func TestOtherWorkBesideACacheIsStillAnOperation(t *testing.T) {
 		}
 	}
 }
-
-func TestAFirstCallKeepsTheNameThatEarlierReleasesGaveIt(t *testing.T) {
-	later := extra{steps: []string{"GET prices:7"}}
-	if got := recordClicks(t, fillsPrices, later, later)[0].Former; !slices.Contains(got, "POST /a (changes redis)") {
-		t.Errorf("%q", got)
-	}
-}

@@ -35,21 +35,19 @@ type Kept struct {
 	// MayBeIgnored says that it has shown no change, unlike other types at its route. Webhooks ignore most types.
 	MayBeIgnored bool
 
-	Former     []string // its names in earlier releases, such as POST /graphql #2
 	Equal      int      // further successes that have done the same
 	EqualNames []string // of those that have another intent or route
 
-	form    string   // its shape
-	data    []string // the words by which the service has asked for rows, such as a user's name; a set
-	literal string   // its route with those words, such as POST /profiles/soh/follow; "" if its path has none
-	did     behaviour
-	trace   trace
-	folded  bool        // it stands for a request that earlier releases have tested apart; see keepFormerName
-	visited [][2]string // the rows of which it has only moved a time to the present, each with its table
-	traits  traits
-	varying []string // the fields in which the requests differ that it stands for; a set
-	untyped string   // its name by its work, if the type of its event has replaced that
-	sparing *Kept    // the same operation, which leaves enough for a retry; nil for none
+	form       string   // its shape
+	data       []string // the words by which the service has asked for rows, such as a user's name; a set
+	literal    string   // its route with those words, such as POST /profiles/soh/follow; "" if its path has none
+	did        behaviour
+	trace      trace
+	hasNewMark bool        // it has changed a place that no earlier request of its route has; see route.noteMarks
+	visited    [][2]string // the rows of which it has only moved a time to the present, each with its table
+	traits     traits
+	varying    []string // the fields in which the requests differ that it stands for; a set
+	sparing    *Kept    // the same operation, which leaves enough for a retry; nil for none
 
 	at      int // its place among the requests with credentials
 	ordinal int // and among those of its route, from 1

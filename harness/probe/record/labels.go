@@ -52,7 +52,7 @@ const firstKindOfWork = 4
 func nameOperations(all []*Kept) {
 	kept := slices.DeleteFunc(slices.Clone(all), func(k *Kept) bool { return k.sparing != nil })
 	for _, k := range kept {
-		k.Name, k.untyped = withLabel(k.Route, k.did.procedure), ""
+		k.Name = withLabel(k.Route, k.did.procedure)
 	}
 	var alike []namesake
 	for kind := range kept[0].traits.kinds() {
@@ -82,10 +82,7 @@ func nameOperations(all []*Kept) {
 	}
 	for _, k := range slices.Backward(all) {
 		if k.sparing != nil {
-			k.Name, k.untyped = k.sparing.Name+takesLast, ""
-			if k.sparing.untyped != "" {
-				k.untyped = k.sparing.untyped + takesLast
-			}
+			k.Name = k.sparing.Name + takesLast
 		}
 	}
 }
@@ -120,7 +117,7 @@ func addTrait(group []*Kept, kind int) {
 	}
 }
 
-// notInLabels matches what would split a list of names, or look like the number of an earlier release.
+// notInLabels matches what would split a list of names, or begin a comment in a target file.
 var notInLabels = regexp.MustCompile(`[;#"\\\p{C}]`)
 
 func withLabel(name, label string) string {

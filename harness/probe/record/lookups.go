@@ -188,10 +188,3 @@ func (r *recorder) belongsElsewhere(of *route) bool {
 		return len(data) > 0 && !slices.ContainsFunc(data, isCode)
 	})
 }
-
-// noteLiteral keeps the name that earlier releases gave a path with data, since target files may hold it.
-func (k *Kept) noteLiteral() {
-	if k.literal != "" {
-		k.Former = append(k.Former, k.literal)
-	}
-}

@@ -58,8 +58,8 @@ func TestAWordByWhichARowIsFoundNamesNoRoute(t *testing.T) {
 	for range 2 {
 		got := recordVisits(t, visits...)
 		want := []string{"POST /profiles/{id}/follow ", "POST /profiles/all/follow is needed: true"}
-		if !slices.Equal(outcome(got), want) || got.Kept[0].Equal != 1 || !slices.Contains(got.Kept[0].Former, "POST /profiles/soh/follow") {
-			t.Errorf("%q, formerly %q", outcome(got), got.Kept[0].Former)
+		if !slices.Equal(outcome(got), want) || got.Kept[0].Equal != 1 {
+			t.Errorf("%q", outcome(got))
 		}
 		slices.Reverse(visits)
 	}

@@ -53,13 +53,8 @@ func (r *recorder) keep(of *route, a *asked, k *Kept, isEarly bool) {
 	if !slices.Concat(of.taken, moves).hidesRetry() {
 		of.shapes[k.form] = triesOfShape
 	}
-	if isEarly {
-		k.Former = of.number(k, moves)
-	}
+	k.hasNewMark = isEarly && of.noteMarks(k, moves)
 	same := r.sameAs(of, k, isEarly)
-	if of.looks[k.form] <= mostLooksAtShape {
-		k.noteLiteral()
-	}
 	switch {
 	case same != nil && (same.sparing != nil || !takenBy(movesOf(same.Changes)).lacks(moves)):
 		a.last = cmp.Or(same.sparing, same)
@@ -99,11 +94,10 @@ func (r *recorder) sameAs(of *route, k *Kept, isEarly bool) *Kept {
 	}
 	for _, known := range of.kept {
 		if known.differsOnlyInUpkeep(k, repeats(known)) {
-			of.keepFormerName(known, k)
 			return known
 		}
 	}
-	if !of.isGET || k.Former != nil {
+	if !of.isGET || k.hasNewMark {
 		return nil
 	}
 	for _, known := range r.Kept {
@@ -117,7 +111,6 @@ func (r *recorder) sameAs(of *route, k *Kept, isEarly bool) *Kept {
 // standFor notes a request of the same operation.
 func (k *Kept) standFor(other *Kept) {
 	k.Equal++
-	k.Former = append(k.Former, other.Former...)
 	k.traits = k.traits.sharedWith(other.traits)
 	k.noteOtherFields(other)
 	if other.Route != k.Route || other.did.String() != k.did.String() {
@@ -125,22 +118,17 @@ func (k *Kept) standFor(other *Kept) {
 	}
 }
 
-// number gives the name that earlier releases gave a request, in the order of arrival: POST /events #2 for the second
-// one that had a new mark. Target files still hold such names.
-func (of *route) number(k *Kept, moves []move) []string {
+// noteMarks adds what a request has changed to the marks of its route, and reports whether any of that is new.
+func (of *route) noteMarks(k *Kept, moves []move) (isNew bool) {
 	marks := append(marksOf(k.Changes), k.actionMarks()...)
 	if !of.taken.lacks(moves) && !slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] }) {
-		return nil
+		return false
 	}
 	of.taken = append(of.taken, moves...)
 	for _, m := range marks {
 		of.marks[m] = true
 	}
-	of.numbered++
-	if of.numbered == 1 {
-		return []string{of.Name}
-	}
-	return []string{fmt.Sprintf("%s #%d", of.Name, of.numbered)}
+	return true
 }
 
 // accountFor lists the intents of a tested route for which no kept request stands. One without a change gets a check,

@@ -2,7 +2,6 @@ package record
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -77,13 +76,6 @@ func TestOtherDataMakeNoOtherOperation(t *testing.T) {
 		if got := recordDeeds(t, pair[:]...); !slices.Equal(namesOf(got.Kept), []string{"POST /a"}) || got.Kept[0].Equal != 1 {
 			t.Errorf("%s: %q", name, outcome(got))
 		}
-	}
-}
-
-func TestTheNumbersOfEarlierReleasesSkipWhatThoseDropped(t *testing.T) {
-	got := recordDeeds(t, deed{body: "type=x"}, deed{body: "type=y"}, deed{body: "type=z", old: `{"n": 1}`, now: `{"n": 2}`}).Kept
-	if former := fmt.Sprint(got[0].Former, got[1].Former, got[2].Former); former != "[POST /a] [] [POST /a #2]" {
-		t.Error(former)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestCodeThatMakesItsTablesIsToldFromAMigration(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		of, err := target.Parse(filepath.Join(dir, "idemstorm.yaml"), []byte("{version: 5, start: {command: [serve]}, record: "+c.command+"}"))
+		of, err := target.Parse(filepath.Join(dir, "idemstorm.yaml"), []byte("{version: 6, start: {command: [serve]}, record: "+c.command+"}"))
 		if err != nil {
 			t.Fatal(err)
 		}

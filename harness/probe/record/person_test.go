@@ -205,7 +205,7 @@ func TestTheUsualPortIsThatOfTheProject(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		written := os.WriteFile(filepath.Join(dir, c.file), []byte(c.code), 0o644)
-		service, err := target.Parse(filepath.Join(dir, "a.yaml"), fmt.Appendf(nil, "version: 4\nsealed: false\nlisten: true\nstart: {command: %s}\n", c.command))
+		service, err := target.Parse(filepath.Join(dir, "a.yaml"), fmt.Appendf(nil, "version: 6\nsealed: false\nlisten: true\nstart: {command: %s}\n", c.command))
 		if err := errors.Join(err, written); err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,6 @@ type route struct {
 	looks     map[string]int    // at the changes of each shape
 	asked     map[string]*asked // by intent
 	kept      []*Kept
-	numbered  int // requests with a name of earlier releases
 	calls     int
 	refusals  []int           // statuses, each once
 	refusedAt *userdata.State // before its latest refusal; nil if that is not known

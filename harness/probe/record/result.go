@@ -16,8 +16,6 @@ func (r *recorder) result() Recording {
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
 		of := r.routes[name]
 		if len(of.kept) == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
-			of.quiet.Former = []string{name}
-			of.quiet.noteLiteral()
 			of.kept, r.Quiet = []*Kept{of.quiet}, append(r.Quiet, of.quiet)
 			of.quiet.Name = withLabel(name, of.quiet.did.procedure)
 			if len(of.asked) > 1 { // as accountFor names the others
@@ -33,9 +31,6 @@ func (r *recorder) result() Recording {
 	out := r.Recording
 	out.Notes = r.upkeep.notes()
 	for _, k := range slices.Concat(out.Kept, out.Quiet) {
-		if k.untyped != "" {
-			k.Former = append(k.Former, k.untyped)
-		}
 		k.Senders = r.sendersNear(k)
 		k.Session = r.sessions.of(k.heard, r.changesStores)
 	}

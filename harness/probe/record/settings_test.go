@@ -36,7 +36,7 @@ func TestTheSettingsOfTheTestsAreFoundWhereTheyAreSet(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		of, err := target.Parse(filepath.Join(dir, "idemstorm.yaml"), []byte("{version: 4, start: {command: [sh], env: {STATED_KEY: a}}, record: sh ./run.sh}"))
+		of, err := target.Parse(filepath.Join(dir, "idemstorm.yaml"), []byte("{version: 6, start: {command: [sh], env: {STATED_KEY: a}}, record: sh ./run.sh}"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -57,7 +57,7 @@ func succeed(b *testing.B, err error) {
 // recorderBeside makes the first copy of a database. The function records one route.
 func recorderBeside(b *testing.B, kind string, thousands int) func(route int) time.Duration {
 	ctx, file := b.Context(), filepath.Join(b.TempDir(), "idemstorm.yaml")
-	succeed(b, os.WriteFile(file, []byte("version: 2\nstart: {command: ['true', '{{data_dir}}']}\nrequest: {path: /pay}\n"), 0o600))
+	succeed(b, os.WriteFile(file, []byte("version: 6\nstart: {command: ['true', '{{data_dir}}']}\nrequest: {path: /pay}\n"), 0o600))
 	described, err := target.Load(file)
 	succeed(b, err)
 	bed, err := testbed.Prepare(ctx, testbed.Options{Target: described, Dir: b.TempDir(), Lazy: true})

@@ -79,6 +79,8 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 	if err != nil {
 		return run, err
 	}
+	guesses := invariant.SavedGuesses(run.Verdict.Assumed)
+	guesses.DeclareAnswers(&promised.Meanings)
 	run.Scenario = scenario.Name
 	planDigest := ""
 	in := invariant.Input{
@@ -91,7 +93,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 			}
 			return set, replays, ""
 		},
-		Effects: compareEffects(dir, run, declare), Processes: run.Processes, Crashes: run.Crashes,
+		Effects: compareEffects(dir, run, func(d *effect.Declared) { declare(d); guesses.DeclarePlaces(d) }), Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
 	}
 	if slices.ContainsFunc(scenario.Faults, fault.ErasesInPhase) {
@@ -110,6 +112,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		damage.add("the plan file does not belong to this run: its digest differs from that in run.json", true)
 	}
 	v := &run.Verdict
+	v.Assumed = append(v.Assumed, guesses...)
 	if damage.absent != "" {
 		v.Doubts = append(v.Doubts, damage.absent)
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestASlowRouteAmongSeveralGetsFewerKeysAndKeepsItsCommand(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
-	if err := os.WriteFile(file, []byte("version: 2\nrequest: {path: /pay}\nstart: {command: [sh]}\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("version: 6\nrequest: {path: /pay}\nstart: {command: [sh]}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	service, err := target.Load(file)

@@ -27,7 +27,7 @@ const otherSender = "other-sender"
 // left alone, since its provider may never send one that the test has put together.
 func NumberAsKey(t target.Target) string {
 	isOutOfReach := t.Running() || t.Consumes() || t.Webhook.Active() || t.Deliveries() != nil
-	if !target.Has(t, target.OtherSenders) || isOutOfReach || slices.Contains(t.Untested, otherSender) {
+	if isOutOfReach || slices.Contains(t.Untested, otherSender) {
 		return ""
 	}
 	e, _ := t.Endpoint(contract.ServiceRoute)

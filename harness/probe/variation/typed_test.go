@@ -13,7 +13,7 @@ import (
 
 func TestNoVariationGivesATypedPasswordAway(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.yaml")
-	of, err := target.Parse(file, []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /orders}\n"))
+	of, err := target.Parse(file, []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /orders}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -157,7 +157,7 @@ func TestAUserWhoCannotBeMadeUpIsListedAsNotChecked(t *testing.T) {
 
 func contractOf(t *testing.T, lines string) contract.Contract {
 	t.Helper()
-	parsed, err := target.Parse("idemstorm.yaml", []byte("version: 2\nstart: {command: [serve]}\nrequest: {path: /pay, body: '{}'}\n"+lines))
+	parsed, err := target.Parse("idemstorm.yaml", []byte("version: 6\nstart: {command: [serve]}\nrequest: {path: /pay, body: '{}'}\n"+lines))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ const None = "none"
 var (
 	// standardName is Idempotency-Key in any spelling.
 	standardName = regexp.MustCompile(`(?i)^(x[-_])?idempotency[-_]?key$`)
-	// guessedName is what target files of version 1 also take for the name of a key. It is frozen.
+	// guessedName is what the placeholder {{key}} of a declared answer also takes for the name of a key.
 	guessedName = regexp.MustCompile(`(?i)idempoten|^paypal-request-id$`)
 )
 

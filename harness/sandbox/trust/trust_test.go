@@ -16,7 +16,8 @@ import (
 )
 
 func TestEachFileOfAuthoritiesGetsOneMoreAndStaysAsItIs(t *testing.T) {
-	own, _ := selfsigned.AuthorityPEM()
+	authority, _ := selfsigned.Authority()
+	own := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})
 	server, _ := selfsigned.Issue("shop.example")
 	roots := append([]byte("# the roots of an SDK\n"), own...)
 	home, _ := filepath.EvalSymlinks(t.TempDir())

@@ -75,11 +75,6 @@ func (p Path) SetController(c step.Controller) error {
 	return nil
 }
 
-// Translate returns a controller as that of a proxy to a service.
-func Translate(service string, c step.Controller) httpwire.Controller {
-	return translate(service, "", c)
-}
-
 func translate(service, callee string, c step.Controller) httpwire.Controller {
 	if c == nil {
 		return nil

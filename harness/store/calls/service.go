@@ -31,7 +31,7 @@ type Store struct {
 func New(spec store.Spec) *Store {
 	service, call := spec.Service, spec.Service.Call
 	s := &Store{name: spec.Name, service: service, options: httpwire.Options{
-		Upstream: call.URL, Ledger: service.Ledger, Service: spec.Name, Once: call.CountsOnce(), Key: call.Key, NoGuess: !service.Guess,
+		Upstream: call.URL, Ledger: service.Ledger, Service: spec.Name, Once: call.CountsOnce(), Key: call.Key,
 	}}
 	if service.Undeclared {
 		s.options.Once = func(r *http.Request) string {
@@ -50,7 +50,7 @@ func New(spec store.Spec) *Store {
 			callkey.Lives
 		}{Handler: toCompanion}
 	case call.URL == "":
-		rule := callkey.Rule{Name: call.Key, Guess: service.Guess}
+		rule := callkey.Rule{Name: call.Key}
 		s.answers = &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Account: call.Simulate != "", Next: call.Handler()}
 		s.options.Handler = s.answers
 	}

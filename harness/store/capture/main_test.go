@@ -72,7 +72,7 @@ func newPostgres(t testing.TB) (dsn string) {
 
 func newMySQL(t testing.TB) (dsn string) {
 	if mysqlServer == nil {
-		started, err := mysql.Start(context.Background(), filepath.Join(t.TempDir(), "mysql.log"))
+		started, err := mysql.StartFrom(context.Background(), "", filepath.Join(t.TempDir(), "mysql.log"), mysql.Name)
 		check(t, err)
 		mysqlServer = started
 	}

@@ -143,8 +143,8 @@ func TestPostgresCaptureIsInvisibleToTheCatalogAndToSnapshots(t *testing.T) {
 	if diff := cmp.Diff(before, after, cmp.Exporter(func(reflect.Type) bool { return true })); diff != "" {
 		t.Errorf("the catalog has changed:\n%s", diff)
 	}
-	if names, err := (evidence.Stores{SQL: db.dsn}).DeferredTriggers(t.Context()); err != nil || len(names) > 0 {
-		t.Errorf("deferred triggers: %q, %v", names, err)
+	if triggers := after.DeferredTriggers(); len(triggers) > 0 {
+		t.Errorf("deferred triggers: %v", triggers)
 	}
 	db.do(`INSERT INTO a VALUES (1)`)
 	if undone, err := saved.Rewind(t.Context()); err != nil || len(undone) != 1 {

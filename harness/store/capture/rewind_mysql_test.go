@@ -24,7 +24,7 @@ const mysqlSchema = "CREATE TABLE accounts (id int PRIMARY KEY AUTO_INCREMENT, o
 
 // A foreign key deletes rows, and triggers write some, also when rows are put back.
 func TestEveryChangeInMariaDBIsToldAndUndone(t *testing.T) {
-	server, err := mysql.Start(t.Context(), filepath.Join(t.TempDir(), "mysql.log"))
+	server, err := mysql.StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "mysql.log"), mysql.Name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -135,7 +135,7 @@ func TestAnyLogInWorksInPostgreSQL(t *testing.T) {
 func TestAnyLogInWorksInMySQL(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	server, err := mysql.Start(ctx, filepath.Join(t.TempDir(), "log"))
+	server, err := mysql.StartFrom(ctx, "", filepath.Join(t.TempDir(), "log"), mysql.Name)
 	must(t, err)
 	t.Cleanup(func() { must(t, server.Stop()) })
 	proxy, err := mysqlwire.Listen(mysqlwire.Options{Upstream: server.Addr()})

@@ -52,7 +52,7 @@ func TestEachFormOfAnAddressIsRedirected(t *testing.T) {
 	} {
 		dir := folderWith(t, map[string]string{
 			".env": c.dotenv, ".env.production": "LIVE=redis://live", "requirements.txt": "asyncpg",
-			"a.yaml": "version: 2|start: {command: [serve]}|request: {path: /a}|" + c.file,
+			"a.yaml": "version: 6|start: {command: [serve]}|request: {path: /a}|" + c.file,
 		})
 		file, err := target.Load(filepath.Join(dir, "a.yaml"))
 		if err != nil {

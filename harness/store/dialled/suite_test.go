@@ -20,7 +20,7 @@ import (
 func suiteWith(t *testing.T, files map[string]string) *dialled.Suite {
 	t.Helper()
 	dir := filepath.Join(folderWith(t, map[string]string{}), "shop")
-	files["a.yaml"] = "version: 4|sealed: false|start: {command: [serve]}|record: curl localhost:81|allow: [KEPT]"
+	files["a.yaml"] = "version: 6|sealed: false|start: {command: [serve]}|record: curl localhost:81|allow: [KEPT]"
 	for name, text := range files {
 		path, data := filepath.Join(dir, name), []byte(strings.ReplaceAll(text, "|", "\n"))
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, data, 0o644)); err != nil {

@@ -38,7 +38,7 @@ type client struct {
 }
 
 // services is a target file for the drivers that need one.
-const services = `version: 2
+const services = `version: 6
 start: {command: ["true"]}
 request: {path: /pay}
 calls: {SHOP_URL: {answers: [{request: POST /orders}], once: [POST /orders]}}

@@ -75,7 +75,7 @@ func Joining(url string) store.Driver {
 
 // Calling returns the driver of a service that is called, and what the target file says about it.
 func Calling(t target.Target, name string) (store.Driver, store.Service) {
-	service := store.Service{Call: t.Calls[name], Guess: !target.Has(t, target.NoGuesses), Places: slices.Concat(t.Once, t.NotCompared)}
+	service := store.Service{Call: t.Calls[name], Places: slices.Concat(t.Once, t.NotCompared)}
 	if name != t.Mail.Service() {
 		return callstore.Driver, service
 	}

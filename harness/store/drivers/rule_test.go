@@ -25,8 +25,6 @@ var mayNameKinds = []string{
 	// Released names.
 	"harness/wire/", "harness/engine/explore/released.go", "harness/testbed/fault/released.go",
 	"harness/testbed/fault/fault.go", "harness/testbed/released.go",
-	// The frozen rules for files of version 1.
-	"harness/judge/legacy/guess.go",
 }
 
 // generalCode matches the packages that the line of their whole layer does not cover.

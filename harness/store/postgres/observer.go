@@ -59,9 +59,6 @@ func (o nativeObserver) Decide(ctx context.Context, s *step.Step) wire.Action {
 
 func (nativeObserver) Ended(*step.Step, step.Outcome) {}
 
-// ParseSent does nothing. Earlier releases had to start the parser.
-func (*Observer) ParseSent() {}
-
 // Between returns the steps that have passed in a time.
 func (o *Observer) Between(from, to time.Time) []Observed {
 	o.mu.Lock()

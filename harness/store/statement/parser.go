@@ -42,15 +42,3 @@ func Parse(sql string) (out Text) {
 	}
 	return out
 }
-
-// StartParser does nothing: the parser needs no start. It stays for programs of earlier releases.
-var StartParser = func() {}
-
-// Starting is always false. It stays for programs of earlier releases.
-func Starting() bool { return false }
-
-// Known tells whether a text can be parsed at once, as every text can. It stays for programs of earlier releases.
-func Known(string) bool { return true }
-
-// HasCache is always true: no text waits for the parser. It stays for programs of earlier releases.
-func HasCache() bool { return true }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheOutageOfAConsumerStrikesItsDatabaseThroughTheRedeliveries(t *testing.T) {
-	text := `{version: 3, start: {command: [sh]}, schema: {command: [sh]}, stores: {AMQP_URL: rabbitmq}, message: {queue: in, body: "{{key}}"}}`
+	text := `{version: 6, start: {command: [sh]}, schema: {command: [sh]}, stores: {AMQP_URL: rabbitmq}, message: {queue: in, body: "{{key}}"}}`
 	consumer, err := target.Parse("idemstorm.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,6 @@ type Identity struct {
 	Program  string   // that listens there; may be ""
 	Variable Variable // that probably holds the address; may be zero
 	Allowed  bool
-	Sealable bool   // the service is not sealed, and would be with one line
 	Lack     string // why no store of the test answers at the address of a sealed service; may be ""
 }
 

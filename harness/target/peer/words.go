@@ -3,7 +3,6 @@ package peer
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -36,16 +35,10 @@ func (id Identity) Origin() string {
 // Allowance is the entry of allow for the address, in YAML.
 func (id Identity) Allowance() string { return cmp.Or(id.Variable.Name, strconv.Quote(id.Addr)) }
 
-// startedKinds are those that a sealed service gets without a line.
-var startedKinds = []string{PostgreSQL, MySQL, Redis, "MongoDB", "RabbitMQ", "Kafka", "NATS"}
-
 // Remedy says how the service gets a store of the test in place of this one. It never proposes allow.
 func (id Identity) Remedy() string {
 	v := id.Variable
 	switch {
-	case id.Sealable && slices.Contains(startedKinds, id.Kind):
-		id.Sealable = false
-		return "Write sealed: true, and a store of the test answers at that address. Or: " + id.Remedy()
 	case id.Lack != "":
 		return id.Lack
 	case v.Set:
@@ -113,9 +106,6 @@ func (id Identity) Question() result.Question {
 	calls.Value = fmt.Sprintf("{%s: {answers: [{request: POST /, body: '{}'}], once: [POST /]}}", name)
 	allow := result.Fix{If: "it may get thousands of requests that nobody checks", Field: "allow", Value: id.Allowance(), List: true}
 	fixes := []result.Fix{calls, allow}
-	if id.Sealable {
-		fixes = slices.Insert(fixes, 0, result.Fix{If: "the test should answer at that address", Field: "sealed", Value: "true"})
-	}
 	return result.Question{
 		Kind: result.UnnamedConnection, Place: id.Addr, Fixes: fixes,
 		Text: fmt.Sprintf("A repeated request used %s, which the target file does not name.", id),

@@ -137,7 +137,7 @@ CREATE FUNCTION seen(who text) RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN
 
 func TestMySQL(t *testing.T) {
 	ctx := t.Context()
-	server, err := mysql.Start(ctx, filepath.Join(t.TempDir(), "log"))
+	server, err := mysql.StartFrom(ctx, "", filepath.Join(t.TempDir(), "log"), mysql.Name)
 	check(t, err)
 	defer func() { check(t, server.Stop()) }()
 	address, err := url.Parse(server.URL(server.Addr()))

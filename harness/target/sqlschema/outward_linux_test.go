@@ -91,7 +91,7 @@ func TestPostgreSQLAndPsqlReachNothingOfTheUser(t *testing.T) {
 
 func TestMySQLAndItsClientReachNothingOfTheUser(t *testing.T) {
 	ctx, b := t.Context(), newBelongings(t)
-	server, err := mysql.Start(ctx, filepath.Join(t.TempDir(), "log"))
+	server, err := mysql.StartFrom(ctx, "", filepath.Join(t.TempDir(), "log"), mysql.Name)
 	check(t, err)
 	defer func() { check(t, server.Stop()) }()
 	address, err := url.Parse(server.URL(server.Addr()))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/store"
+	callstore "github.com/idemstorm/idemstorm/harness/store/calls"
 	"github.com/idemstorm/idemstorm/harness/store/statement"
 	"github.com/idemstorm/idemstorm/harness/store/step"
 	"github.com/idemstorm/idemstorm/harness/store/step/durable"
@@ -56,7 +57,7 @@ func nobody(Path) step.Controller { return nil }
 func (w System) watchable(ctx context.Context) ([]Path, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	paths, prepared := w.routed(), map[store.Store]bool{}
+	paths, prepared := slices.Clone(w.Paths), map[store.Store]bool{}
 	for _, p := range paths {
 		to := p.Route.To
 		if s, ok := to.Store.(store.Preparer); ok && !prepared[to.Store] && !w.Target.Running() {
@@ -67,7 +68,8 @@ func (w System) watchable(ctx context.Context) ([]Path, error) {
 		}
 	}
 	for _, c := range w.Calls {
-		paths = append(paths, c.path())
+		route := &store.Route{Path: callstore.Path{Proxy: c.Proxy}, To: &store.Named{Driver: callstore.Driver}, Process: c.Replica}
+		paths = append(paths, Path{Target: PaymentProvider, Replica: c.Replica, Route: route})
 	}
 	return paths, nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 // failover replaces the database server by its standby. Before the kill, the primary's WAL sender is stopped for the time of lag. So asynchronous
@@ -45,14 +45,14 @@ func promoteStandby(ctx context.Context, w System) error {
 	if err := w.Standby.Promote(ctx); err != nil {
 		return err
 	}
-	var proxies []*pgwire.Proxy
+	var proxies []*wire.Proxy
 	for _, p := range w.Paths {
-		if p.Proxy != nil {
-			proxies = append(proxies, p.Proxy)
+		if p.Route.To.Driver.SQL {
+			proxies = append(proxies, p.Route.Link())
 		}
 	}
 	if w.Front != nil {
-		proxies = append(proxies, w.Front)
+		proxies = append(proxies, w.Front.Proxy)
 	}
 	for _, proxy := range proxies {
 		proxy.SetUpstream(w.Standby.Addr())
@@ -69,7 +69,7 @@ func promoteStandby(ctx context.Context, w System) error {
 // assignTransaction succeeds only where writes are allowed, and writes nothing.
 const assignTransaction = `SELECT pg_current_xact_id()::text`
 
-func checkWrites(ctx context.Context, dsn string, proxy *pgwire.Proxy) error {
+func checkWrites(ctx context.Context, dsn string, proxy *wire.Proxy) error {
 	through, err := postgres.ProxyDSN(dsn, proxy.Addr())
 	if err != nil {
 		return err

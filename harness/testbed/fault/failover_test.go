@@ -32,7 +32,7 @@ func pairWorld(t *testing.T, mode postgres.Replication) (w System, noted *notes)
 	t.Cleanup(func() { must(t, standby.Stop()) })
 	noted = &notes{}
 	w = System{Postgres: primary, Standby: standby, Note: noted.add, Front: wayTo(t, primary)}
-	w.Paths = []Path{{Target: Database, Replica: 1, Proxy: wayTo(t, primary)}}
+	w.Paths = []Path{pathThrough(wayTo(t, primary), Database, 1)}
 	w.Database, err = postgres.ProxyDSN(primary.DSN("postgres"), w.Front.Addr())
 	must(t, err)
 	return w, noted
@@ -49,7 +49,7 @@ func wayTo(t *testing.T, c *postgres.Cluster) *pgwire.Proxy {
 // through is the address of the database by the path of the replica.
 func (w System) through(t *testing.T) string {
 	t.Helper()
-	dsn, err := postgres.ProxyDSN(w.Postgres.DSN("postgres"), w.Paths[0].Proxy.Addr())
+	dsn, err := postgres.ProxyDSN(w.Postgres.DSN("postgres"), w.Paths[0].Route.Link().Addr())
 	must(t, err)
 	return dsn
 }

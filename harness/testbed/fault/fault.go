@@ -18,11 +18,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/wire"
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
 )
 
 // Kind is one kind of fault.
@@ -100,36 +97,15 @@ type Provider interface {
 
 // Path is the way of one replica to one of its stores.
 type Path struct {
-	Target  Target           // Store, Database or Redis
-	Replica int              // from 1
-	Proxy   *pgwire.Proxy    // of PostgreSQL
-	MySQL   *mysqlwire.Proxy // of MySQL
-	Redis   *rediswire.Proxy // of Redis
-	Other   *wire.Proxy      // of a store whose requests are not read
-	Route   *store.Route     // for the harness itself: the path as its driver has opened it
+	Target  Target       // Store, Database or Redis
+	Replica int          // from 1
+	Route   *store.Route // the path as its driver has opened it
 }
 
 // CallPath is the way of one replica to a service that it calls.
 type CallPath struct {
 	Replica int // from 1
 	Proxy   *httpwire.Proxy
-}
-
-// Close closes the proxy.
-func (p Path) Close() error { return p.link().Close() }
-
-func (p Path) link() *wire.Proxy {
-	switch {
-	case p.Route != nil:
-		return p.Route.Link()
-	case p.Redis != nil:
-		return p.Redis.Proxy
-	case p.MySQL != nil:
-		return p.MySQL.Proxy
-	case p.Other != nil:
-		return p.Other
-	}
-	return p.Proxy.Proxy
 }
 
 // Fault is one entry of the timeline, bound to a run.

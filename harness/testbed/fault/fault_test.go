@@ -14,6 +14,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/store"
+	pgstore "github.com/idemstorm/idemstorm/harness/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
@@ -72,7 +74,7 @@ func TestEveryPathFaultBitesAndHealsWholly(t *testing.T) {
 				stop := query(t, dsn, true)
 				defer stop()
 				awaitFelt(t, func() bool {
-					s := path.Proxy.Stats()
+					s := path.Route.Link().Stats()
 					return s.Refused+s.Reset+s.Shaped > 0 || (kind.Name == "path-hang" && s.Accepted > 0)
 				})
 			})
@@ -152,7 +154,7 @@ func openPath(t *testing.T, target Target, replica int) (Path, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Path{Target: target, Replica: replica, Proxy: proxy}, dsn
+	return pathThrough(proxy, target, replica), dsn
 }
 
 // A run that is stopped heals what is in force at once.
@@ -199,4 +201,9 @@ func TestAFaultStrikesOnlyTheReplicaAndPathItNames(t *testing.T) {
 			t.Errorf("%+v strikes %d paths, want %d (error %v)", c.spec, len(found), c.want, err)
 		}
 	}
+}
+
+func pathThrough(proxy *pgwire.Proxy, target Target, replica int) Path {
+	route := &store.Route{Path: pgstore.At(pgstore.Options{}).PathOf(proxy), To: &store.Named{Driver: pgstore.Driver}, Process: replica}
+	return Path{Target: target, Replica: replica, Route: route}
 }

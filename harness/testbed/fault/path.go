@@ -46,7 +46,7 @@ func (s *pathInjector) Inject(context.Context) error {
 	}
 	s.before = s.total()
 	for _, p := range s.paths {
-		p.link().SetLink(s.link)
+		p.Route.Link().SetLink(s.link)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (s *pathInjector) Inject(context.Context) error {
 func (s *pathInjector) Heal(context.Context) error {
 	s.after = s.total()
 	for _, p := range s.paths {
-		p.link().SetLink(wire.Link{})
+		p.Route.Link().SetLink(wire.Link{})
 	}
 	return nil
 }
@@ -65,7 +65,7 @@ func (s *pathInjector) Hits() int64 { return s.after - s.before }
 
 func (s *pathInjector) total() (n int64) {
 	for _, p := range s.paths {
-		stats := p.link().Stats()
+		stats := p.Route.Link().Stats()
 		n += stats.Refused + stats.Reset + stats.Shaped
 		if s.link.State == wire.Hang { // new connections are accepted and never answered
 			n += stats.Accepted

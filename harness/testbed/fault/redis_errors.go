@@ -62,7 +62,7 @@ func (s *errorInjector) Heal(context.Context) error { return s.control(nil) }
 
 func (s *errorInjector) control(c step.Controller) error {
 	for _, p := range s.paths {
-		if err := p.commands().SetController(c); err != nil {
+		if err := p.Route.SetController(c); err != nil {
 			return fmt.Errorf("control the path of replica %d to %s: %w", p.Replica, p.Target, err)
 		}
 	}

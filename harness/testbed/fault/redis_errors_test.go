@@ -8,6 +8,8 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/idemstorm/idemstorm/harness/store"
+	redisstore "github.com/idemstorm/idemstorm/harness/store/redis"
 	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
 )
 
@@ -19,7 +21,7 @@ func TestAReadOnlyRedisRefusesWritesAndAnswersReads(t *testing.T) {
 	defer proxy.Close()
 	client := goredis.NewClient(&goredis.Options{Addr: proxy.Addr(), Protocol: 2, MaxRetries: -1})
 	defer client.Close()
-	spec, system := Spec{Kind: "redis-errors", On: Redis, Code: "READONLY"}, System{Paths: []Path{{Target: Redis, Replica: 1, Redis: proxy}}}
+	spec, system := Spec{Kind: "redis-errors", On: Redis, Code: "READONLY"}, System{Paths: []Path{{Target: Redis, Replica: 1, Route: &store.Route{Path: redisstore.At("").PathOf(proxy)}}}}
 	healed := struck(t, spec, system, func() {
 		if err := client.Set(t.Context(), "lock", 1, 0).Err(); err == nil || !strings.HasPrefix(err.Error(), "READONLY") {
 			t.Errorf("a write got %v", err)

@@ -26,7 +26,7 @@ func onStatements(byDefault string, action func(Spec) wire.Action) func(Spec, Sy
 			return nil, err
 		}
 		strike := &statementInjector{match: match, share: s.shareOrAll(), action: action(s), jitter: s.Jitter}
-		w.Paths = slices.DeleteFunc(w.routed(), func(p Path) bool { return !p.Route.To.Driver.SQL })
+		w.Paths = slices.DeleteFunc(slices.Clone(w.Paths), func(p Path) bool { return !p.Route.To.Driver.SQL })
 		strike.paths, err = findPaths(s, w)
 		return strike, err
 	}

@@ -112,7 +112,6 @@ func (g *Guard) identify(p netwatch.Peer) peer.Identity {
 	id, found := g.known.Load(key)
 	if !found {
 		named := g.lookUp(p)
-		named.Sealable = couldBeSealed(g.target)
 		id, _ = g.known.LoadOrStore(key, named)
 	}
 	return id.(peer.Identity)

@@ -57,7 +57,7 @@ func ask(open map[string]net.Conn, addr, first string) string {
 func parse(t *testing.T, start, lines string) target.Target {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
-	parsed, err := target.Parse(file, []byte("version: 3\nrequest: {path: /}\nstart: "+start+"\n"+lines))
+	parsed, err := target.Parse(file, []byte("version: 6\nrequest: {path: /}\nstart: "+start+"\n"+lines))
 	if err != nil {
 		t.Fatal(err)
 	}

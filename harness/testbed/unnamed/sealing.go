@@ -64,24 +64,13 @@ func whyUnsealedAnywhere(t target.Target) string {
 		return "the service runs already"
 	case t.PathArgument() == "":
 		return "the server is part of Idemstorm"
-	case t.Sealed != nil && !*t.Sealed:
-		return "sealed is false"
 	case !t.WantsSeal():
-		return "write sealed: true in the target file"
+		return "sealed is false"
 	}
 	if program := outsider(t); program != "" {
 		return program + " starts its programs outside the test's network; start the service without " + program
 	}
 	return ""
-}
-
-// couldBeSealed is true for an older file that only has to ask for a seal.
-func couldBeSealed(t target.Target) bool {
-	if t.WantsSeal() || t.Sealed != nil {
-		return false
-	}
-	t.Sealed = new(true)
-	return whyUnsealed(t) == ""
 }
 
 // outsiders hand their work to a daemon, or need privileges that a sealed process cannot gain.

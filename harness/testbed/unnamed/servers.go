@@ -24,7 +24,7 @@ func (g *Guard) judgeServers() (end func()) {
 		Refused: func(addr string) {
 			g.watch.Note(addr, func(p netwatch.Peer) netwatch.Decision {
 				id := g.identify(p)
-				id.Lack, id.Sealable = dialledByServer, false
+				id.Lack = dialledByServer
 				g.lacking.Store(addr, id)
 				return g.refuse(p)
 			})

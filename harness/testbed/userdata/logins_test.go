@@ -29,7 +29,7 @@ func TestTheLoginOfTheServiceComesBeforeAGuess(t *testing.T) {
 	} {
 		sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
 			".env": {Data: []byte(c.dotenv)}, ".env.local": {Data: []byte(c.local)},
-			"idemstorm.yaml": {Data: []byte("version: 4\nstart: {command: [server]}\nrequest: {path: /}\ndata: dev")},
+			"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\ndata: dev")},
 		}))
 		check(t, err)
 		if got := outcomeOf(sources[0], c.copying, c.logins); got != c.want {

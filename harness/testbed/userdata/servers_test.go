@@ -28,7 +28,7 @@ func TestTheServerFollowsTheSourceAndThenTheComposeFile(t *testing.T) {
 		loaded := targetIn(t, fstest.MapFS{
 			"compose.yaml": {Data: []byte("services: {cache: {image: '" + c.image + "'}}")},
 			"dump":         {Data: []byte("REDIS0099\xfa\x09redis-ver\x0680.0.1")},
-			"idemstorm.yaml": {Data: []byte("version: 4\nstart: {command: [server]}\nrequest: {path: /}\n" +
+			"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\n" +
 				"stores: {'cache:6379': redis}\ndata: " + c.data)},
 		})
 		said := ""

@@ -39,7 +39,7 @@ func TestSourcesFollowTheSettingsOfTheProject(t *testing.T) {
 		got := sourcesIn(t, fstest.MapFS{
 			".env": {Data: []byte(c.dotenv)}, ".env.production": {Data: []byte("MAIN=postgres://localhost/real")},
 			"compose.yaml": {Data: []byte(compose)}, "dump": {Data: []byte("PGDMP")},
-			"idemstorm.yaml": {Data: []byte("version: 3\nstart: {command: [server]}\nrequest: {path: /}\n" +
+			"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\n" +
 				"stores: {'db:5432': postgres, 'cache:6379': redis}\ndata: " + c.data)},
 		})
 		if got != c.want {
@@ -59,7 +59,7 @@ func TestTheCommandAndTheDevelopersOwnFileComeBeforeAContainer(t *testing.T) {
 	} {
 		got := sourcesIn(t, fstest.MapFS{
 			".env": {Data: []byte("DB_HOST=localhost\nDB_PORT=5432\nDB_NAME=own")}, "compose.yaml": {Data: []byte(compose)},
-			"idemstorm.yaml": {Data: []byte("version: 4\nstart: {command: " + command + "}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
+			"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: " + command + "}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
 		})
 		if got != want {
 			t.Errorf("%s: %q, want %q", command, got, want)
@@ -71,7 +71,7 @@ func TestAStoreThatOnlyTheComposeFileHasMayBeUnused(t *testing.T) {
 	for dotenv, isNamed := range map[string]bool{"": false, "DATABASE_URL=postgres://spare/a": true} {
 		_, leftOut, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
 			".env": {Data: []byte(dotenv)}, "compose.yaml": {Data: []byte("services: {spare: {image: postgres}}")},
-			"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'spare:5432': postgres}\ndata: dev")},
+			"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'spare:5432': postgres}\ndata: dev")},
 		}))
 		if err != nil || len(leftOut) != 1 || leftOut[0].IsNamed != isNamed {
 			t.Errorf("with %q: %+v, %v", dotenv, leftOut, err)
@@ -82,7 +82,7 @@ func TestAStoreThatOnlyTheComposeFileHasMayBeUnused(t *testing.T) {
 func TestAnAddressWithoutASchemeNamesItsDatabase(t *testing.T) {
 	sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
 		".env":           {Data: []byte("STORAGE_URL=localhost:5432/shop\nSTORAGE_USER=ann")},
-		"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'localhost:5432': postgres}\ndata: dev")},
+		"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'localhost:5432': postgres}\ndata: dev")},
 	}))
 	if err != nil || len(sources) != 1 || sources[0].Database != "shop" || sources[0].SeemsUnused(errNoAnswer) {
 		t.Errorf("%+v, %v", sources, err)
@@ -92,7 +92,7 @@ func TestAnAddressWithoutASchemeNamesItsDatabase(t *testing.T) {
 func TestAStoreOfTheComposeFileThatDoesNotRunSeemsUnused(t *testing.T) {
 	sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
 		"compose.yaml":   {Data: []byte("services: {db: {image: postgres, ports: ['5432:5432']}}")},
-		"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
+		"idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
 	}))
 	if err != nil || len(sources) != 1 || !sources[0].SeemsUnused(errNoAnswer) || sources[0].SeemsUnused(os.ErrPermission) {
 		t.Errorf("%+v, %v", sources, err)

@@ -42,7 +42,7 @@ func copyOfDump(t *testing.T, dump []byte) (kind string, _ Copy, _ error) {
 	t.Helper()
 	c := NewCopies()
 	list, _, err := c.Sources(t.Context(), targetIn(t, fstest.MapFS{
-		"dump": {Data: dump}, "idemstorm.yaml": {Data: []byte("version: 4\nstart: {command: [server]}\nrequest: {path: /}\ndata: dump")},
+		"dump": {Data: dump}, "idemstorm.yaml": {Data: []byte("version: 6\nstart: {command: [server]}\nrequest: {path: /}\ndata: dump")},
 	}))
 	if err != nil {
 		return "", Copy{}, err

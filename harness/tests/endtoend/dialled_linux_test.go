@@ -183,7 +183,7 @@ func TestACheckThatLacksAStoreEndsOrAddsIt(t *testing.T) {
 	if out, err := exec.Command("cp", "testdata/dialled/server.js", postgresClient, dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	file := "version: 3\nstart: {command: [node, server.js], downloads: false}\nrequest: {path: /orders, body: a}\n" +
+	file := "version: 6\nstart: {command: [node, server.js], downloads: false}\nrequest: {path: /orders, body: a}\n" +
 		"schema: {sql: '" + dialledTable + "'}\n"
 	if err := os.WriteFile(filepath.Join(dir, "idemstorm.yaml"), []byte(file), 0o600); err != nil {
 		t.Fatal(err)

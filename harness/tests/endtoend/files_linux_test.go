@@ -144,7 +144,7 @@ func TestASealedTestChangesNoFileOfTheUser(t *testing.T) {
 func TestABuildInTheStartCommandIsPaidOnce(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)
-	file := "version: 3\nstart: {command: [python3, app.py]}\nstores: {./dev.db: sqlite}\nallow: [./signs]\nrequest: {path: /orders}\n"
+	file := "version: 6\nstart: {command: [python3, app.py]}\nstores: {./dev.db: sqlite}\nallow: [./signs]\nrequest: {path: /orders}\n"
 	if err := os.WriteFile(filepath.Join(d.dir, "idemstorm.yaml"), []byte(file), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func TestWithoutAViewNoFoundCommandRunsAndNoDatabaseChanges(t *testing.T) {
 		}
 	}
 	// The file of a colleague, whose machine has a view.
-	file := "version: 3\nstart: {command: [python3, app.py]}\nschema: {command: [rm, .env], found: true}\nrequest: {path: /orders}\n"
+	file := "version: 6\nstart: {command: [python3, app.py]}\nschema: {command: [rm, .env], found: true}\nrequest: {path: /orders}\n"
 	if err := os.WriteFile(filepath.Join(d.dir, "idemstorm.yaml"), []byte(file), 0o644); err != nil {
 		t.Fatal(err)
 	}

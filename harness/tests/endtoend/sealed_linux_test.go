@@ -50,7 +50,7 @@ func sealedProject(t *testing.T, start string) (dir string) {
 	if out, err := exec.Command("cp", "testdata/unnamed/server.js", postgresClient, dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	file := "version: 3\nstart: " + start + "\nrequest: {path: /orders, body: {item: book}}\n" + ordersTable
+	file := "version: 6\nstart: " + start + "\nrequest: {path: /orders, body: {item: book}}\n" + ordersTable
 	if err := os.WriteFile(filepath.Join(dir, "idemstorm.yaml"), []byte(file), 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	ordersFile  = "version: 2\nstart: {command: [node, server.js], replicas: 1}\nrequest: {path: /orders, body: {item: book}}\n"
+	ordersFile  = "version: 6\nstart: {command: [node, server.js], replicas: 1}\nrequest: {path: /orders, body: {item: book}}\n"
 	ordersTable = "schema: {sql: 'CREATE TABLE orders (id bigserial PRIMARY KEY, idem_key text UNIQUE NOT NULL)'}\n"
 	ordersReset = "schema: {command: [node, server.js, migrate]}\n"
 )

@@ -15,7 +15,7 @@ import (
 func withInvoices(t *testing.T, start string) developer {
 	t.Helper()
 	d := newDeveloper(t)
-	file := "version: 3\nstart: {command: [python3, " + d.dir + "/app.py]" + start + "}\nstores: {./dev.db: sqlite}\n" +
+	file := "version: 6\nstart: {command: [python3, " + d.dir + "/app.py]" + start + "}\nstores: {./dev.db: sqlite}\n" +
 		"allow: [./signs]\nrequest: {path: /orders}\n"
 	app, err := os.ReadFile("testdata/files/invoices.py")
 	err = errors.Join(err, os.WriteFile(filepath.Join(d.dir, "app.py"), app, 0o644),

@@ -9,7 +9,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -38,7 +39,7 @@ func TestLateCallsWithoutAKeyAreCounted(t *testing.T) {
 		if got := violated(storm(t, late, "race")); slices.Contains(got, "at-most-once") != twice {
 			t.Errorf("%s, race: violated %q", how, got)
 		}
-		got, err := open(t, exploration.ExploreOptions{Target: late}).Explore(t.Context(), explore.Options{Symmetry: true})
+		got, err := open(t, rig.Options{Target: late}).Explore(t.Context(), explore.Options{Symmetry: true})
 		if err != nil || (got.Exit() == 1) != twice {
 			t.Errorf("%s, explored: %s: %v", how, got.Sentence(), err)
 		}
@@ -55,10 +56,10 @@ func TestAnEqualFieldDoesNotExcuseASecondCall(t *testing.T) {
 
 func TestAnswersRememberKeysAcrossProcesses(t *testing.T) {
 	t.Parallel()
-	clean(t, searchService(t, exploration.ExploreOptions{Target: calling(t, "with-key")}, false))
+	clean(t, searchService(t, rig.Options{Target: calling(t, "with-key")}, false))
 
 	changing := calling(t, "with-changing-body", "name: outside", "name: outside\nrecovers_within: 1s")
-	got, err := open(t, exploration.ExploreOptions{Target: changing}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-after"}})
+	got, err := open(t, rig.Options{Target: changing}).Crash(t.Context(), crashes.Options{Faults: []string{"cut-after"}})
 	if err != nil || !slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Breaks("recovers") }) {
 		t.Errorf("each retry is refused for its other parameters, but: %s: %v", got.Sentence(), err)
 	}

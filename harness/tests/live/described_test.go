@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -71,7 +71,7 @@ func TestSetupRequestsCountTowardsTheLimitOfRequests(t *testing.T) {
 // A worker may do anything between two steps, so a pass needs schedules in which it is an actor.
 func TestAnExplorationBesideACompanionOrdersItsSteps(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: carts(t)})
+	x := open(t, rig.Options{Target: carts(t)})
 	result, err := x.Explore(t.Context(), explore.Options{Preemptions: 0})
 	if err != nil || result.Exit() != verdict.ExitHeld || result.Jobs == 0 {
 		t.Errorf("%v: %d schedules with jobs, %s, %q", err, result.Jobs, result.Sentence(), result.Open)

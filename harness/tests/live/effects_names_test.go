@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
@@ -34,7 +35,7 @@ func wallets(t testing.TB, env, tables, lines string, changes ...string) target.
     CREATE TABLE shipment_requests (id serial PRIMARY KEY, key text, replica int);
     ` + tables
 	return targetOf(t, "testdata/transfers/transfers.yaml", append(changes,
-		"./transfers", built(t, "transfers"), "MODE: none", env, "\nrequest:", tables+"\nversion: 2\n"+lines+"\nrequest:")...)
+		"./transfers", built(t, "transfers"), "MODE: none", env, "\nrequest:", tables+"\nversion: 6\n"+lines+"\nrequest:")...)
 }
 
 func raceOf(t testing.TB, service target.Target, keys int, seed uint64) (r verdict.Run, dir string) {
@@ -97,7 +98,7 @@ func TestNoNameAndNoSizeHidesAnEffect(t *testing.T) {
 func TestACountOfConflictsNeedsADeclaration(t *testing.T) {
 	t.Parallel()
 	for lines, want := range map[string]int{"": verdict.ExitInconclusive, "not_compared: [stats]": verdict.ExitHeld} {
-		x := open(t, exploration.ExploreOptions{Target: wallets(t, "MODE: counts-conflicts", "", lines), Quiet: quietFor})
+		x := open(t, rig.Options{Target: wallets(t, "MODE: counts-conflicts", "", lines), Quiet: quietFor})
 		got, err := x.Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 		if err != nil || got.Exit() != want {
 			t.Errorf("with %q: %v: %s %q", lines, err, got.Sentence(), got.Open)
@@ -109,12 +110,12 @@ func TestALostChangeOfStateIsFoundAtACrashPointAndInItsSavedFacts(t *testing.T) 
 	t.Parallel()
 	service := wallets(t, `AFTER: "UPDATE payments SET state = 'paid' WHERE key = @key"`, "ALTER TABLE payments ADD state text DEFAULT 'new';", "")
 	dir := t.TempDir()
-	x, clean, err := exploration.OpenTemporaryExploration(t.Context(), exploration.ExploreOptions{Target: service, Quiet: quietFor, Postgres: explored, FactsDir: dir})
+	x, clean, err := exploration.OpenTemporaryExploration(t.Context(), rig.Options{Target: service, Quiet: quietFor, Postgres: explored, FactsDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	const says = `payments.state is "paid" in 1 fewer row`
-	got, err := x.Crash(t.Context(), exploration.CrashOptions{Faults: []string{"57014"}, First: true})
+	got, err := x.Crash(t.Context(), crashes.Options{Faults: []string{"57014"}, First: true})
 	if err := errors.Join(err, clean()); err != nil || !strings.Contains(fmt.Sprint(got.Points), says) {
 		t.Fatalf("%v: %s %q", err, got.Sentence(), got.Open)
 	}
@@ -145,7 +146,7 @@ func TestRequestsWithOneKeyObeyTheRulesOfTheTargetFile(t *testing.T) {
 	t.Parallel()
 	const rule = "always: {one-parcel: SELECT key FROM shipment_requests GROUP BY key HAVING count(*) > 1}"
 	service := wallets(t, shipsAlways, "", rule, "key, cents FROM payments", "key FROM shipment_requests")
-	x := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor, Together: []string{"target", "target"}, Keys: rig.SameKey})
+	x := open(t, rig.Options{Target: service, Quiet: quietFor, Together: []string{"target", "target"}, Keys: rig.SameKey})
 	got, err := x.Explore(t.Context(), explore.Options{})
 	if err != nil || got.Schedule == nil || !got.Schedule.Outcome.Breaks("always") || !got.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%v: %s %+v", err, got.Sentence(), got.Outcomes)

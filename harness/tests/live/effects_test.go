@@ -13,7 +13,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -76,8 +77,8 @@ func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
 			if broken != want.run || want.run == "" && run.Verdict.Exit() != verdict.ExitHeld {
 				t.Errorf("the run breaks %q, want %q; %q", broken, want.run, run.Verdict.Doubts)
 			}
-			x := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor})
-			got, err := x.ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
+			x := open(t, rig.Options{Target: service, Quiet: quietFor})
+			got, err := x.Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -96,7 +97,7 @@ func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
 func TestAReplayThatChangesATotalByLessIsInconclusive(t *testing.T) {
 	t.Parallel()
 	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: tips")
-	got, err := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor}).Explore(t.Context(), explore.Options{Preemptions: 0})
+	got, err := open(t, rig.Options{Target: service, Quiet: quietFor}).Explore(t.Context(), explore.Options{Preemptions: 0})
 	if err != nil || got.Exit() != verdict.ExitInconclusive || !strings.Contains(strings.Join(got.Open, "\n"), "tills.cents changed by 10 each time, after") {
 		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
 	}
@@ -106,8 +107,8 @@ func TestAReplayThatChangesATotalByLessIsInconclusive(t *testing.T) {
 func TestRowsThatNoRetryWritesAreMissedAtACrashPoint(t *testing.T) {
 	t.Parallel()
 	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: books-later")
-	x := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor})
-	got, err := x.Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-before"}, First: true})
+	x := open(t, rig.Options{Target: service, Quiet: quietFor})
+	got, err := x.Crash(t.Context(), crashes.Options{Faults: []string{"cut-before"}, First: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +126,7 @@ func TestWhatOnlyTheProcessKnowsIsLostAtACrashPoint(t *testing.T) {
 	} {
 		t.Run(mode, func(t *testing.T) {
 			service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: "+mode)
-			got, err := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{c.fault}, First: true})
+			got, err := open(t, rig.Options{Target: service, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{c.fault}, First: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -141,8 +142,8 @@ func TestWhatOnlyTheProcessKnowsIsLostAtACrashPoint(t *testing.T) {
 
 func TestAnErrorWithStatus200IsNoSuccessAtACrashPoint(t *testing.T) {
 	t.Parallel()
-	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: graphql", "name: transfers", "version: 2")
-	got, err := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"57014", "cut-after"}})
+	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: graphql", "name: transfers", "version: 6")
+	got, err := open(t, rig.Options{Target: service, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{"57014", "cut-after"}})
 	if err != nil || got.Exit() != verdict.ExitHeld {
 		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
 	}
@@ -176,7 +177,7 @@ func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			service := plans(t, "BEFORE", c.sql)
-			got, err := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"57014"}, First: true})
+			got, err := open(t, rig.Options{Target: service, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{"57014"}, First: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -210,12 +211,12 @@ func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 			if err != nil || wrong(run.Verdict.Exit()) {
 				t.Errorf("run: %v: %+v %q", err, complaints(run), run.Verdict.Doubts)
 			}
-			x := open(t, exploration.ExploreOptions{Target: c.service, Quiet: quietFor})
-			crashes, err := x.Crash(t.Context(), exploration.CrashOptions{Faults: []string{"57014"}})
+			x := open(t, rig.Options{Target: c.service, Quiet: quietFor})
+			crashes, err := x.Crash(t.Context(), crashes.Options{Faults: []string{"57014"}})
 			if err != nil || wrong(crashes.Exit()) {
 				t.Errorf("crash points: %v: %+v", err, crashes)
 			}
-			orders, err := x.ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
+			orders, err := x.Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 			if err != nil || wrong(orders.Exit()) {
 				t.Errorf("orders: %v: %s %q %+v", err, orders.Sentence(), orders.Open, orders.Outcomes)
 			}
@@ -227,7 +228,7 @@ func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 func TestBalancesAreComparedAtCrashPointsIfEachBodyIsUnique(t *testing.T) {
 	t.Parallel()
 	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: moves-twice", `{"cents"`, `{"note": "{{unique}}", "cents"`)
-	got, err := open(t, exploration.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"57014"}, First: true})
+	got, err := open(t, rig.Options{Target: service, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{"57014"}, First: true})
 	if err != nil || got.Exit() != verdict.ExitViolated {
 		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
 	}

@@ -10,13 +10,13 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // BenchmarkSchedule compares a schedule of two duplicates with the same two requests sent at once through the same proxies, in turns.
 // Judging is left out of both. The goal is a factor of at most 2.5.
 func BenchmarkSchedule(b *testing.B) {
-	l := open(b, exploration.ExploreOptions{})
+	l := open(b, rig.Options{})
 	scenario, err := l.Scenario()
 	if err != nil {
 		b.Fatal(err)

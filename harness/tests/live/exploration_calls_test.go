@@ -10,7 +10,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -24,10 +25,10 @@ func charges(t testing.TB, order string, changes ...string) target.Target {
 // A payment that is lost between the provider's answer and the row is taken twice, unless the provider knows its key.
 func TestFaultsStrikeAroundACallToAnotherService(t *testing.T) {
 	t.Parallel()
-	faults := exploration.CrashOptions{Faults: []string{"cut-before", "cut-after", "cut-in-flight", "503"}}
+	faults := crashes.Options{Faults: []string{"cut-before", "cut-after", "cut-in-flight", "503"}}
 	for order, violates := range map[string]bool{"intent-first": false, "charge-first": true} {
 		t.Run(order, func(t *testing.T) {
-			got, err := open(t, exploration.ExploreOptions{Target: charges(t, order)}).Crash(t.Context(), faults)
+			got, err := open(t, rig.Options{Target: charges(t, order)}).Crash(t.Context(), faults)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,9 +44,9 @@ func TestFaultsStrikeAroundACallToAnotherService(t *testing.T) {
 
 func TestCrashPointsThatAreStoppedKeepTheirResults(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: charges(t, "intent-first")})
+	x := open(t, rig.Options{Target: charges(t, "intent-first")})
 	ctx, stop := context.WithCancel(t.Context())
-	got, err := x.Crash(ctx, exploration.CrashOptions{Faults: []string{"cut-before", "cut-after"}, Progress: func(done, _ int) {
+	got, err := x.Crash(ctx, crashes.Options{Faults: []string{"cut-before", "cut-after"}, Progress: func(done, _ int) {
 		if done == 2 {
 			stop()
 		}
@@ -71,14 +72,14 @@ func TestAServiceMayAskAnotherOneAgainAndAgain(t *testing.T) {
 	t.Parallel()
 	described := charges(t, "intent-first-and-wait", "  provider: {env: PROVIDER_URL}",
 		"calls:\n  PROVIDER_URL:\n    answers: [{request: POST /v1/charges, status: 201, body: '{\"id\": \"{{unique}}\"}'}, {request: GET /v1/charges, status: 200, body: '{}'}]\n    once: []")
-	clean(t, searchService(t, exploration.ExploreOptions{Target: described}, true))
+	clean(t, searchService(t, rig.Options{Target: described}, true))
 }
 
 // What the requests call that make the servers ready again after a fault is nobody's second payment.
 func TestCallsAreCountedAtEachCrashPoint(t *testing.T) {
 	t.Parallel()
 	for order, violates := range map[string]bool{"intent-first": false, "charge-first": true} {
-		got, err := open(t, exploration.ExploreOptions{Target: answered(t, order, once)}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-before", "cut-after"}})
+		got, err := open(t, rig.Options{Target: answered(t, order, once)}).Crash(t.Context(), crashes.Options{Faults: []string{"cut-before", "cut-after"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -93,7 +94,7 @@ func TestCallsAreCountedAtEachCrashPoint(t *testing.T) {
 func TestCallsThatMustHappenOnceAreCounted(t *testing.T) {
 	t.Parallel()
 	explored := func(order, once string) schedule.Result {
-		return searchService(t, exploration.ExploreOptions{Target: answered(t, order, once)}, false)
+		return searchService(t, rig.Options{Target: answered(t, order, once)}, false)
 	}
 	clean(t, explored("intent-first", once))
 

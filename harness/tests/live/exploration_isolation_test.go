@@ -12,7 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -88,7 +88,7 @@ var counterexamples = flag.Int("counterexamples", 2, "how often each anomaly of 
 func TestTheAnomaliesOfMariaDBAreFoundAtTheLevelsThatAllowThem(t *testing.T) {
 	t.Parallel()
 	first := endpointAt(0, 0, 0)
-	x := open(t, exploration.ExploreOptions{Target: transactions(t), Together: []string{first, first}, Quiet: quietFor})
+	x := open(t, rig.Options{Target: transactions(t), Together: []string{first, first}, Quiet: quietFor})
 	for i, a := range anomalies {
 		half := 1
 		if a.second == nil {

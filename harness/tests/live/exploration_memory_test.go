@@ -10,11 +10,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // furtherSearch is what the command explore does.
-func furtherSearch(t *testing.T, o exploration.ExploreOptions) schedule.Result {
+func furtherSearch(t *testing.T, o rig.Options) schedule.Result {
 	t.Helper()
 	search := explore.Options{Preemptions: schedule.Unbounded, Symmetry: true, Reduce: true}
 	x := open(t, o)
@@ -29,14 +29,14 @@ func furtherSearch(t *testing.T, o exploration.ExploreOptions) schedule.Result {
 }
 
 // inMemory is a service of testdata/memory. locked is yes, no or forgets.
-func inMemory(t *testing.T, command, locked string) exploration.ExploreOptions {
+func inMemory(t *testing.T, command, locked string) rig.Options {
 	t.Helper()
 	folder, err := filepath.Abs("testdata/memory")
 	if err != nil {
 		t.Fatal(err)
 	}
 	changes := []string{"/usr/bin/python3, app.py", command, "dir: .", "dir: " + folder, `"no"`, `"` + locked + `"`}
-	return exploration.ExploreOptions{Target: targetOf(t, "testdata/memory/memory.yaml", changes...)}
+	return rig.Options{Target: targetOf(t, "testdata/memory/memory.yaml", changes...)}
 }
 
 // No statement separates the lines that look for a key and save it. The service in Python does both in one line.
@@ -76,7 +76,7 @@ func TestFurtherLoadsTheHooksAndReturnsWhatItFinds(t *testing.T) {
 
 func TestRequestsToOneProcessAreExploredAfterBalances(t *testing.T) {
 	t.Parallel()
-	if got := furtherSearch(t, exploration.ExploreOptions{Target: orders(t, checkThenInsert, inTransaction)}); got.Exit() != verdict.ExitHeld || got.OneProcess == 0 {
+	if got := furtherSearch(t, rig.Options{Target: orders(t, checkThenInsert, inTransaction)}); got.Exit() != verdict.ExitHeld || got.OneProcess == 0 {
 		t.Errorf("%s, %d schedules in one process", got.Sentence(), got.OneProcess)
 	}
 }

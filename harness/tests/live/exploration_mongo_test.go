@@ -9,7 +9,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
@@ -35,7 +36,7 @@ func TestAServiceOnMongoDBIsJudged(t *testing.T) {
 			if run.Verdict.Exit() != want.run {
 				t.Errorf("the run ends with %d, want %d: %q", run.Verdict.Exit(), want.run, run.Verdict.Doubts)
 			}
-			got, err := open(t, exploration.ExploreOptions{Target: service}).ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
+			got, err := open(t, rig.Options{Target: service}).Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -56,7 +57,7 @@ func TestAnAbandonedTransactionInMongoDBIsNoViolation(t *testing.T) {
 	program := built(t, "documents")
 	service := targetOf(t, "testdata/documents/documents.yaml", "./documents", program, "MODE: right", "MODE: transaction",
 		"mongod,", "mongod, --replSet, one,", `/shop"`, `/shop?directConnection=true"`, "request:", "schema: {command: ["+program+", initiate]}\nrequest:")
-	got, err := open(t, exploration.ExploreOptions{Target: service}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"kill-server"}})
+	got, err := open(t, rig.Options{Target: service}).Crash(t.Context(), crashes.Options{Faults: []string{"kill-server"}})
 	if err != nil || got.Exit() != verdict.ExitHeld {
 		t.Errorf("%v: %+v", err, got)
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -29,7 +30,7 @@ func TestEveryOrderOfStatementsInMariaDBIsPlayed(t *testing.T) {
 		"look-then-insert": "INSERT INTO bookings (name) VALUES (?)", "in-transaction": "COMMIT", "unique": "", "locked": "",
 	} {
 		t.Run(how, func(t *testing.T) {
-			got := searchService(t, exploration.ExploreOptions{Target: bookings(t, how)}, breaks == "")
+			got := searchService(t, rig.Options{Target: bookings(t, how)}, breaks == "")
 			if breaks == "" {
 				clean(t, got)
 				return
@@ -45,7 +46,7 @@ func TestEveryOrderOfStatementsInMariaDBIsPlayed(t *testing.T) {
 func TestARuleOfTheTeamIsAskedInMariaDB(t *testing.T) {
 	t.Parallel()
 	always := "always: {seats: SELECT name FROM bookings GROUP BY name HAVING count(*) > 1}\nevidence:"
-	x := open(t, exploration.ExploreOptions{Target: bookings(t, "look-then-insert", "evidence:", always)})
+	x := open(t, rig.Options{Target: bookings(t, "look-then-insert", "evidence:", always)})
 	got, err := x.Explore(t.Context(), explore.Options{Preemptions: schedule.Unbounded, Symmetry: true, Reduce: true})
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +58,7 @@ func TestARuleOfTheTeamIsAskedInMariaDB(t *testing.T) {
 
 func TestFaultsStrikeEachStatementToMariaDB(t *testing.T) {
 	t.Parallel()
-	got, err := open(t, exploration.ExploreOptions{Target: bookings(t, "in-transaction")}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-before", "cut-after", "1213"}})
+	got, err := open(t, rig.Options{Target: bookings(t, "in-transaction")}).Crash(t.Context(), crashes.Options{Faults: []string{"cut-before", "cut-after", "1213"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +89,7 @@ func TestARaceInsideAStoredRoutineIsNotCalledHeld(t *testing.T) {
 	t.Parallel()
 	const function = `KEY (name)); CREATE FUNCTION book(k varchar(80)) RETURNS bigint BEGIN DECLARE n bigint; SELECT max(id) INTO n FROM bookings WHERE name = k; ` +
 		`IF n IS NULL THEN INSERT INTO bookings (name) VALUES (k); SET n = LAST_INSERT_ID(); END IF; RETURN n; END`
-	got, err := open(t, exploration.ExploreOptions{Target: bookings(t, "routine", "KEY (name))", function)}).Explore(t.Context(), explore.Options{Preemptions: schedule.Unbounded})
+	got, err := open(t, rig.Options{Target: bookings(t, "routine", "KEY (name))", function)}).Explore(t.Context(), explore.Options{Preemptions: schedule.Unbounded})
 	if err != nil || got.Exit() != verdict.ExitInconclusive || !strings.Contains(strings.Join(got.Open, "\n"), "a race inside this step") {
 		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
 	}

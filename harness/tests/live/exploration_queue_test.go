@@ -10,13 +10,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // ownQueue explores a service that queues its own work. Its target file has neither evidence nor effects_within.
 func ownQueue(t *testing.T, mistake string) *exploration.Exploration {
 	t.Helper()
 	service := targetOf(t, "testdata/ownqueue/ownqueue.yaml", "./ownqueue", built(t, "ownqueue"), "MISTAKE: none", "MISTAKE: "+mistake)
-	return open(t, exploration.ExploreOptions{Target: service})
+	return open(t, rig.Options{Target: service})
 }
 
 func TestAMessageMeetsItsRedelivery(t *testing.T) {
@@ -35,7 +37,7 @@ func TestWorkThatFailsAfterItsAcknowledgementIsLost(t *testing.T) {
 	for mistake, exit := range map[string]int{"none": verdict.ExitHeld, "ack-first": verdict.ExitViolated} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			options := exploration.CrashOptions{Faults: []string{"cut-before", "kill-server"}, First: true}
+			options := crashes.Options{Faults: []string{"cut-before", "kill-server"}, First: true}
 			got, err := ownQueue(t, mistake).Crash(t.Context(), options)
 			if err != nil || got.Exit() != exit {
 				t.Fatalf("%v: exit code %d, want %d: %q %+v %+v", err, got.Exit(), exit, got.Open, got.Points, got.Afterwards)

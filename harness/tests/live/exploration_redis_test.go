@@ -9,7 +9,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -29,7 +30,7 @@ func TestARaceBetweenRedisAndPostgreSQLIsFound(t *testing.T) {
 		"lock-of-another":   "DEL lock:",
 	} {
 		t.Run(claim, func(t *testing.T) {
-			got, err := open(t, exploration.ExploreOptions{Target: locks(t, claim)}).Explore(t.Context(), explore.Options{Preemptions: explore.Rising, Symmetry: true, Reduce: true})
+			got, err := open(t, rig.Options{Target: locks(t, claim)}).Explore(t.Context(), explore.Options{Preemptions: explore.Rising, Symmetry: true, Reduce: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -48,9 +49,9 @@ func TestARaceBetweenRedisAndPostgreSQLIsFound(t *testing.T) {
 func TestALockInRedisBeforeAConstraintIsClean(t *testing.T) {
 	t.Parallel()
 	target := locks(t, "constraint")
-	reduced := searchService(t, exploration.ExploreOptions{Target: target}, true)
+	reduced := searchService(t, rig.Options{Target: target}, true)
 	clean(t, reduced)
-	all, err := open(t, exploration.ExploreOptions{Target: target}).Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, KeepGoing: true})
+	all, err := open(t, rig.Options{Target: target}).Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, KeepGoing: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +66,7 @@ func TestALockInRedisBeforeAConstraintIsClean(t *testing.T) {
 // A request that waits for a lock may write the time into each attempt. One that has lost its lock may end with an error, although nothing else failed.
 func TestARequestMayWaitForALockAndGiveUpWhenItIsLost(t *testing.T) {
 	t.Parallel()
-	got, err := open(t, exploration.ExploreOptions{Target: locks(t, "lock-that-is-waited-for")}).Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true, Hurried: true})
+	got, err := open(t, rig.Options{Target: locks(t, "lock-that-is-waited-for")}).Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true, Hurried: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,12 +82,12 @@ func TestAServiceWithoutASQLDatabaseIsExplored(t *testing.T) {
 	inRedis := func(claim string) target.Target {
 		return targetOf(t, "testdata/locks/redis.yaml", "./locks", built(t, "locks"), "lock-that-stays", claim)
 	}
-	clean(t, searchService(t, exploration.ExploreOptions{Target: inRedis("lock-that-stays")}, true))
-	got := searchService(t, exploration.ExploreOptions{Target: inRedis("get-then-set")}, true)
+	clean(t, searchService(t, rig.Options{Target: inRedis("lock-that-stays")}, true))
+	got := searchService(t, rig.Options{Target: inRedis("get-then-set")}, true)
 	if got.Exit() != 1 || got.Schedule.Outcome.Violated[0].Invariant != "at-most-once" {
 		t.Errorf("get-then-set: %s: %q", got.Sentence(), got.Open)
 	}
-	crash, err := open(t, exploration.ExploreOptions{Target: inRedis("lock-that-stays")}.WithCrashLimits()).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"kill-server"}})
+	crash, err := open(t, rig.Options{Target: inRedis("lock-that-stays")}.WithCrashLimits()).Crash(t.Context(), crashes.Options{Faults: []string{"kill-server"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +99,7 @@ func TestAServiceWithoutASQLDatabaseIsExplored(t *testing.T) {
 // Values may be secret: a schedule shows the keys.
 func TestAScheduleShowsKeysOfRedisAndNoValues(t *testing.T) {
 	t.Parallel()
-	got := searchService(t, exploration.ExploreOptions{Target: locks(t, "get-then-set")}, false)
+	got := searchService(t, rig.Options{Target: locks(t, "get-then-set")}, false)
 	if got.Schedule == nil {
 		t.Fatal(got.Sentence())
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -64,7 +63,7 @@ func explorePairs(t *testing.T, pairs []pair) {
 		paths = append(paths, strings.Fields(p.paths)...)
 	}
 	first := endpointOf(paths[0])
-	x := open(t, exploration.ExploreOptions{Target: bank(t, "", paths...), Together: []string{first, first}, Quiet: quietFor})
+	x := open(t, rig.Options{Target: bank(t, "", paths...), Together: []string{first, first}, Quiet: quietFor})
 	for _, p := range pairs {
 		a, b, _ := strings.Cut(p.paths, " ")
 		if err := x.SetEndpoints(t.Context(), []string{endpointOf(a), endpointOf(b)}, p.keys); err != nil {
@@ -110,7 +109,7 @@ func TestABalanceThatADuplicateChangesAgainIsFoundWithoutARule(t *testing.T) {
 	for path, wrong := range map[string]bool{"wrong/once": true, "right/once": false} {
 		described := bank(t, "", path)
 		described.Evidence.Executions = "SELECT key AS id, key FROM keys"
-		got, err := open(t, exploration.ExploreOptions{Target: described, Endpoint: endpointOf(path), Quiet: quietFor}).ExploreAmounts(t.Context(), explore.Options{Preemptions: explore.Rising, Symmetry: true, Reduce: true})
+		got, err := open(t, rig.Options{Target: described, Endpoint: endpointOf(path), Quiet: quietFor}).Explore(t.Context(), explore.Options{Preemptions: explore.Rising, Symmetry: true, Reduce: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +160,7 @@ func TestStricterIsolationMakesWrongRequestsRight(t *testing.T) {
 
 func TestPairsAreRankedByDamage(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: bank(t, "reduction: true\n", "wrong/redeem", "wrong/refund", "right/void"), Together: []string{"refund", "refund"}, Quiet: quietFor})
+	x := open(t, rig.Options{Target: bank(t, "reduction: true\n", "wrong/redeem", "wrong/refund", "right/void"), Together: []string{"refund", "refund"}, Quiet: quietFor})
 	pairs, err := x.ExplorePairs(t.Context(), reduced, func([]string) {})
 	if err != nil {
 		t.Fatal(err)
@@ -181,7 +180,7 @@ func TestPairsAreRankedByDamage(t *testing.T) {
 func TestInterruptedPairsDoNotPass(t *testing.T) {
 	t.Parallel()
 	correct := bank(t, "reduction: true\n", "right/refund", "right/void")
-	x := open(t, exploration.ExploreOptions{Target: correct, Together: []string{"right-void", "right-void"}, Quiet: quietFor})
+	x := open(t, rig.Options{Target: correct, Together: []string{"right-void", "right-void"}, Quiet: quietFor})
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	pairs, err := x.ExplorePairs(ctx, reduced, func(pair []string) {
@@ -196,12 +195,12 @@ func TestInterruptedPairsDoNotPass(t *testing.T) {
 
 func TestALostUpdateReplaysFromItsFile(t *testing.T) {
 	t.Parallel()
-	o := exploration.ExploreOptions{Target: bank(t, "", "wrong/withdraw", "right/deposit"), Together: []string{"withdraw", "right-deposit", "withdraw"}, Quiet: quietFor}
+	o := rig.Options{Target: bank(t, "", "wrong/withdraw", "right/deposit"), Together: []string{"withdraw", "right-deposit", "withdraw"}, Quiet: quietFor}
 	got := search(t, open(t, o), explore.Options{Preemptions: 1})
 	if got.Schedule == nil || !got.Schedule.Outcome.Breaks(invariant.Serializable) {
 		t.Fatalf("%s, open %q", got.Sentence(), got.Open)
 	}
-	x := open(t, exploration.ExploreOptions{Target: o.Target, Quiet: quietFor}.FromSetup(got.Schedule.Setup))
+	x := open(t, rig.Options{Target: o.Target, Quiet: quietFor}.FromSetup(got.Schedule.Setup))
 	scenario, err := x.Scenario()
 	if err != nil {
 		t.Fatal(err)
@@ -229,7 +228,7 @@ func TestWhatIsNotComparedIsNotCalledHeld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			endpoint := endpointOf(c.path)
-			x := open(t, exploration.ExploreOptions{Target: bank(t, c.more, c.path), Together: []string{endpoint, endpoint}, Quiet: quietFor})
+			x := open(t, rig.Options{Target: bank(t, c.more, c.path), Together: []string{endpoint, endpoint}, Quiet: quietFor})
 			got := search(t, x, explore.Options{Preemptions: schedule.Unbounded, Symmetry: true})
 			if got.Exit() != c.exit || !strings.Contains(strings.Join(got.Open, "\n"), c.says) {
 				t.Errorf("%s, open %q", got.Sentence(), got.Open)
@@ -242,7 +241,7 @@ func TestRequestsInOneProcessAreJudgedToo(t *testing.T) {
 	t.Parallel()
 	for path, exit := range map[string]int{"wrong/withdraw": 1, "right/withdraw": 0} {
 		endpoint := endpointOf(path)
-		x := open(t, exploration.ExploreOptions{Target: bank(t, "", path), Together: []string{endpoint, endpoint}, OneProcess: true, Quiet: quietFor})
+		x := open(t, rig.Options{Target: bank(t, "", path), Together: []string{endpoint, endpoint}, OneProcess: true, Quiet: quietFor})
 		if got := search(t, x, explore.Options{Preemptions: schedule.Unbounded, Symmetry: true}); got.Exit() != exit || x.Processes() != 1 {
 			t.Errorf("%s: %s, open %q", path, got.Sentence(), got.Open)
 		}

@@ -19,6 +19,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -51,7 +53,7 @@ func orders(t testing.TB, changes ...string) target.Target {
 	return described
 }
 
-func searchService(t testing.TB, o exploration.ExploreOptions, all bool) schedule.Result {
+func searchService(t testing.TB, o rig.Options, all bool) schedule.Result {
 	t.Helper()
 	result, err := open(t, o).Explore(t.Context(), explore.Options{Preemptions: schedule.Unbounded, Symmetry: true, Reduce: true, KeepGoing: all})
 	if err != nil {
@@ -73,13 +75,13 @@ func TestACorrectServiceIsCleanAndComplete(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		changes []string
-		options exploration.ExploreOptions
+		options rig.Options
 	}{
-		{"duplicates wait", []string{"uuid4", "quoted"}, exploration.ExploreOptions{}},
-		{"claim first", []string{inTransaction, claimFirst, "name: orders", "name: orders\nreduction: true"}, exploration.ExploreOptions{}},
-		{"simple protocol", []string{inTransaction, strings.Replace(claimFirst, "]", simple, 1)}, exploration.ExploreOptions{}},
-		{"another body", []string{inTransaction, claimFirst, "auth:", "answers: {in_flight: [409], mismatch: [422]}\nauth:"}, exploration.ExploreOptions{Case: "mismatch"}},
-		{"by token", []string{"request_key AS key", "reference AS token", "shop_orders\n", "shop_orders\n  by: token\n"}, exploration.ExploreOptions{}},
+		{"duplicates wait", []string{"uuid4", "quoted"}, rig.Options{}},
+		{"claim first", []string{inTransaction, claimFirst, "name: orders", "name: orders\nreduction: true"}, rig.Options{}},
+		{"simple protocol", []string{inTransaction, strings.Replace(claimFirst, "]", simple, 1)}, rig.Options{}},
+		{"another body", []string{inTransaction, claimFirst, "auth:", "answers: {in_flight: [409], mismatch: [422]}\nauth:"}, rig.Options{Case: "mismatch"}},
+		{"by token", []string{"request_key AS key", "reference AS token", "shop_orders\n", "shop_orders\n  by: token\n"}, rig.Options{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.options.Target = orders(t, c.changes...)
@@ -91,7 +93,7 @@ func TestACorrectServiceIsCleanAndComplete(t *testing.T) {
 func TestTheFirstRequestOfAProcessMayBeSlowerThanTheOthers(t *testing.T) {
 	t.Parallel()
 	slow := orders(t, inTransaction, "[./orders, -mode, transaction, -loads-for, 11s]")
-	clean(t, searchService(t, exploration.ExploreOptions{Target: slow}, true))
+	clean(t, searchService(t, rig.Options{Target: slow}, true))
 }
 
 func TestABrokenServiceIsConvictedWithACounterexampleThatReplays(t *testing.T) {
@@ -101,7 +103,7 @@ func TestABrokenServiceIsConvictedWithACounterexampleThatReplays(t *testing.T) {
 		"simple protocol":   strings.Replace(checkThenInsert, "]", simple, 1),
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := exploration.ExploreOptions{Target: orders(t, inTransaction, way)}
+			o := rig.Options{Target: orders(t, inTransaction, way)}
 			got := searchService(t, o, false)
 			if got.Exit() != 1 || got.Schedule == nil || got.Schedule.Outcome.Violated[0].Invariant != "at-most-once" {
 				t.Fatalf("%s: %+v", got.Sentence(), got.Schedule)
@@ -122,7 +124,7 @@ func replaysService(t *testing.T, s *schedule.Schedule) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := exploration.ExploreOptions{}.FromSetup(saved.Setup)
+	o := rig.Options{}.FromSetup(saved.Setup)
 	if o.Target, err = target.Load(saved.Setup["target"]); err != nil {
 		t.Fatal(err)
 	}
@@ -159,12 +161,12 @@ func withoutKeys(lines []string) (out []string) {
 func TestAServiceThatAnswers5xxWithoutAFaultIsConvicted(t *testing.T) {
 	t.Parallel()
 	unavailable := strings.Replace(claimFirst, "]", ", -in-flight, '503']", 1)
-	got := searchService(t, exploration.ExploreOptions{Target: orders(t, inTransaction, unavailable)}, false)
+	got := searchService(t, rig.Options{Target: orders(t, inTransaction, unavailable)}, false)
 	if got.Exit() != 1 || got.Schedule == nil || !got.Schedule.Outcome.Breaks("someone-succeeds") {
 		t.Errorf("%s: %+v", got.Sentence(), got.Schedule)
 	}
 	stated := orders(t, inTransaction, unavailable, "auth:", "contract: {profile: stripe, replay: {status: [200], marker: none}, in_flight: {status: [503]}}\nauth:")
-	clean(t, searchService(t, exploration.ExploreOptions{Target: stated}, true))
+	clean(t, searchService(t, rig.Options{Target: stated}, true))
 }
 
 func TestAHeartbeatDoesNotChangeTheVerdict(t *testing.T) {
@@ -174,11 +176,11 @@ func TestAHeartbeatDoesNotChangeTheVerdict(t *testing.T) {
 	}
 	o := reduced
 	o.Preemptions = 1 // every order would take long
-	right := search(t, open(t, exploration.ExploreOptions{Target: busy(inTransaction)}), o)
+	right := search(t, open(t, rig.Options{Target: busy(inTransaction)}), o)
 	if right.Exit() != 0 {
 		t.Errorf("%s, open %q", right.Sentence(), right.Open)
 	}
-	broken := searchService(t, exploration.ExploreOptions{Target: busy(checkThenInsert)}, false)
+	broken := searchService(t, rig.Options{Target: busy(checkThenInsert)}, false)
 	if broken.Exit() != 1 {
 		t.Errorf("%s, open %q", broken.Sentence(), broken.Open)
 	}
@@ -187,7 +189,7 @@ func TestAHeartbeatDoesNotChangeTheVerdict(t *testing.T) {
 func TestACorrectServiceSurvivesEveryCrashPoint(t *testing.T) {
 	t.Parallel()
 	target := orders(t, "auth:", "answers: {in_flight: []}\nrecovers_within: 1m\nauth:")
-	got, err := openAlone(t, exploration.ExploreOptions{Target: target, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{})
+	got, err := openAlone(t, rig.Options{Target: target, Quiet: quietFor}).Crash(t.Context(), crashes.Options{})
 	if err != nil || got.Exit() != 0 || len(got.Points) != 53 {
 		t.Errorf("%s: %v; %d points, open %q: %+v", got.Sentence(), err, len(got.Points), got.Open, got.Points)
 	}
@@ -197,7 +199,7 @@ func TestACorrectServiceSurvivesEveryCrashPoint(t *testing.T) {
 func TestAKeyThatStaysInFlightIsAViolationOnlyIfRecoveryIsStated(t *testing.T) {
 	t.Parallel()
 	target := orders(t, inTransaction, claimFirst, "auth:", "answers: {in_flight: [409]}\nrecovers_within: 300ms\nauth:")
-	got, err := openAlone(t, exploration.ExploreOptions{Target: target}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"kill-server"}})
+	got, err := openAlone(t, rig.Options{Target: target}).Crash(t.Context(), crashes.Options{Faults: []string{"kill-server"}})
 	stuck := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool {
 		return len(p.Outcome.Violated) == 1 && p.Outcome.Violated[0].Invariant == "recovers" && p.Outcome.Executions == 0
 	})
@@ -211,7 +213,7 @@ func TestAServiceMayCompleteItsRecordAfterItsAnswer(t *testing.T) {
 	t.Parallel()
 	const late = "[./orders, -mode, complete-late]"
 	target := orders(t, inTransaction, late, "auth:", "answers: {in_flight: [409]}\nrecovers_within: 1m\nauth:")
-	if got := searchService(t, exploration.ExploreOptions{Target: target}, true); got.Violating > 0 || got.Schedules < 2 {
+	if got := searchService(t, rig.Options{Target: target}, true); got.Violating > 0 || got.Schedules < 2 {
 		t.Errorf("%s: %+v", got.Sentence(), got.Schedule)
 	}
 }
@@ -219,8 +221,8 @@ func TestAServiceMayCompleteItsRecordAfterItsAnswer(t *testing.T) {
 // A duplicate waits for a notification of the first request. It misses the notification if it looks first and listens then.
 func TestADuplicateMayWaitForANotification(t *testing.T) {
 	t.Parallel()
-	clean(t, searchService(t, exploration.ExploreOptions{Target: orders(t, inTransaction, "[./orders, -mode, listen]")}, true))
-	got := searchService(t, exploration.ExploreOptions{Target: orders(t, inTransaction, "[./orders, -mode, deaf]")}, false)
+	clean(t, searchService(t, rig.Options{Target: orders(t, inTransaction, "[./orders, -mode, listen]")}, true))
+	got := searchService(t, rig.Options{Target: orders(t, inTransaction, "[./orders, -mode, deaf]")}, false)
 	if got.Schedule == nil || !slices.ContainsFunc(got.Schedule.Steps, func(s schedule.Taken) bool { return strings.HasPrefix(s.Step.SQL, "LISTEN ") }) {
 		t.Errorf("%s: %+v", got.Sentence(), got.Schedule)
 	}
@@ -229,8 +231,8 @@ func TestADuplicateMayWaitForANotification(t *testing.T) {
 func TestCrashPointsOfOneProcessAreSettledAfterItsRestart(t *testing.T) {
 	t.Parallel()
 	target := orders(t, "auth:", "answers: {in_flight: []}\nrecovers_within: 1m\nauth:", "port_env: SHOP_PORT", "port_env: SHOP_PORT\n  replicas: 1")
-	f := openAlone(t, exploration.ExploreOptions{Target: target, Quiet: quietFor})
-	got, err := f.Crash(t.Context(), exploration.CrashOptions{})
+	f := openAlone(t, rig.Options{Target: target, Quiet: quietFor})
+	got, err := f.Crash(t.Context(), crashes.Options{})
 	if err != nil || got.Exit() != 0 || len(got.Points) != 53 || f.Processes() != 1 {
 		t.Errorf("%s: %d points, %d processes, open %q, %v", got.Sentence(), len(got.Points), f.Processes(), got.Open, err)
 	}
@@ -263,7 +265,7 @@ func TestAServiceWhoseRequestsMeetInRedisIsNotClean(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			target := orders(t, inTransaction, c.way, "port_env: SHOP_PORT", env, "auth:", "answers: {in_flight: [409]}\nauth:")
-			got := searchService(t, exploration.ExploreOptions{Target: target, Quiet: quietFor}, true)
+			got := searchService(t, rig.Options{Target: target, Quiet: quietFor}, true)
 			if got.Exit() != 5 || got.Violating > 0 || got.Schedules == 0 || len(got.Unseen) < c.unseen {
 				t.Errorf("%s: %s, unseen %+v", got.Sentence(), got.Claim(), got.Unseen)
 			}
@@ -293,7 +295,7 @@ func TestAWrongTargetFileIsRefusedBeforeTheSearch(t *testing.T) {
 		{"a schema that is not there", []string{"{file: schema.sql}", "{file: shcema.sql}"}, []string{"schema.file: ", "the path starts in the directory of the target file"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			f, err := exploration.OpenExploration(t.Context(), exploration.ExploreOptions{Target: orders(t, c.changes...), Dir: t.TempDir()})
+			f, err := exploration.OpenExploration(t.Context(), rig.Options{Target: orders(t, c.changes...), Dir: t.TempDir()})
 			if err == nil {
 				t.Fatal("it was accepted", f.Close(context.Background()))
 			}
@@ -312,7 +314,7 @@ func TestAWrongTargetFileIsRefusedBeforeTheSearch(t *testing.T) {
 func TestATargetThatCannotBeExploredIsRefused(t *testing.T) {
 	t.Parallel()
 	noOther := orders(t, "other_body", "# other_body")
-	for _, o := range []exploration.ExploreOptions{
+	for _, o := range []rig.Options{
 		{Target: noOther, Case: "mismatch"},
 		{Target: noOther, Case: "erase"},
 		{Target: noOther, Requests: 9},
@@ -327,10 +329,10 @@ func TestATargetThatCannotBeExploredIsRefused(t *testing.T) {
 func TestARuleOfTheTeamIsBrokenByTheFirstScheduleThatDoesSo(t *testing.T) {
 	t.Parallel()
 	const rule = "always: {one-order: SELECT request_key FROM shop_orders GROUP BY request_key HAVING count(*) > 1}\nevidence:"
-	clean(t, searchService(t, exploration.ExploreOptions{Target: orders(t, "evidence:", rule)}, true))
+	clean(t, searchService(t, rig.Options{Target: orders(t, "evidence:", rule)}, true))
 
 	// Without a reduction, several schedules break it.
-	got, err := open(t, exploration.ExploreOptions{Target: orders(t, "evidence:", rule, inTransaction, checkThenInsert)}).Explore(t.Context(),
+	got, err := open(t, rig.Options{Target: orders(t, "evidence:", rule, inTransaction, checkThenInsert)}).Explore(t.Context(),
 		explore.Options{Preemptions: schedule.Unbounded, KeepGoing: true})
 	if err != nil {
 		t.Fatal(err)
@@ -353,14 +355,14 @@ func TestARuleOfTheTeamIsBrokenByTheFirstScheduleThatDoesSo(t *testing.T) {
 func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 	t.Parallel()
 	const queue, unclaimed, stated = "[./orders, -mode, queue]", "[./orders, -mode, queue-unclaimed]", "effects_within: 1s\nevidence:"
-	if _, err := exploration.OpenExploration(t.Context(), exploration.ExploreOptions{Target: orders(t, inTransaction, slowQueue), Dir: t.TempDir()}); err == nil || !strings.Contains(err.Error(), "add this line to the target file: effects_within: ") {
+	if _, err := exploration.OpenExploration(t.Context(), rig.Options{Target: orders(t, inTransaction, slowQueue), Dir: t.TempDir()}); err == nil || !strings.Contains(err.Error(), "add this line to the target file: effects_within: ") {
 		t.Errorf("not stated: %v", err)
 	}
-	right := searchService(t, exploration.ExploreOptions{Target: orders(t, inTransaction, queue, "evidence:", stated), Quiet: quietFor}, true)
+	right := searchService(t, rig.Options{Target: orders(t, inTransaction, queue, "evidence:", stated), Quiet: quietFor}, true)
 	if right.Exit() != 0 {
 		t.Errorf("%s, open %q", right.Sentence(), right.Open)
 	}
-	broken := searchService(t, exploration.ExploreOptions{Target: orders(t, inTransaction, unclaimed, "evidence:", stated), Quiet: quietFor}, false)
+	broken := searchService(t, rig.Options{Target: orders(t, inTransaction, unclaimed, "evidence:", stated), Quiet: quietFor}, false)
 	if broken.Exit() != 1 || !broken.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%s, open %q", broken.Sentence(), broken.Open)
 	}
@@ -387,7 +389,7 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 func TestACommitAfterTheAnswerIsACrashPoint(t *testing.T) {
 	t.Parallel()
 	tested := orders(t, inTransaction, "[./orders, -mode, commit-later]", "auth:", "answers: {in_flight: []}\nrecovers_within: 1s\nauth:")
-	got, err := open(t, exploration.ExploreOptions{Target: tested, Quiet: quietFor}).Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-before"}})
+	got, err := open(t, rig.Options{Target: tested, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{"cut-before"}})
 	lost := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool {
 		return strings.EqualFold(p.SQL, "commit") && p.Saw == "done" && p.Outcome.Breaks("acked-durable")
 	})

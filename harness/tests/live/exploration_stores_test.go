@@ -12,7 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
@@ -30,7 +30,7 @@ func TestARaceInAStoreOfAnyKindIsFound(t *testing.T) {
 	t.Parallel()
 	for claim, exit := range map[string]int{"get-then-set": verdict.ExitViolated, "add": verdict.ExitHeld} {
 		t.Run(claim, func(t *testing.T) {
-			x := open(t, exploration.ExploreOptions{Target: cached(t, claim)})
+			x := open(t, rig.Options{Target: cached(t, claim)})
 			got, err := x.Explore(t.Context(), explore.Options{Preemptions: explore.Rising, Symmetry: true, Reduce: true})
 			if err != nil {
 				t.Fatal(err)

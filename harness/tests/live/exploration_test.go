@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
@@ -51,7 +52,7 @@ func outcomes(r schedule.Result) []string {
 
 func TestTheReferenceIsCleanAndReductionChangesNothing(t *testing.T) {
 	t.Parallel()
-	l := open(t, exploration.ExploreOptions{})
+	l := open(t, rig.Options{})
 	few := search(t, l, reduced)
 	clean(t, few)
 	all := search(t, l, everything)
@@ -73,7 +74,7 @@ func TestEveryStrategyIsClean(t *testing.T) {
 			if strategy.Name == "serializable" || strategy.Name == "row-lock" {
 				o.Preemptions = 2
 			}
-			options := exploration.ExploreOptions{Strategy: strategy.Name}
+			options := rig.Options{Strategy: strategy.Name}
 			clean(t, search(t, open(t, options), o))
 		})
 	}
@@ -81,7 +82,7 @@ func TestEveryStrategyIsClean(t *testing.T) {
 
 func TestReductionChangesNothingIfAClaimIsALock(t *testing.T) {
 	t.Parallel()
-	l := open(t, exploration.ExploreOptions{Strategy: "in-transaction"})
+	l := open(t, rig.Options{Strategy: "in-transaction"})
 	fewer, every := reduced, everything
 	fewer.Hurried, every.Hurried = true, true // TestEveryStrategyIsClean waits for the lock's time-out
 	few, all := search(t, l, fewer), search(t, l, every)
@@ -94,7 +95,7 @@ func TestReductionChangesNothingIfAClaimIsALock(t *testing.T) {
 
 func TestThreeDuplicatesAreCleanWithOnePreemption(t *testing.T) {
 	t.Parallel()
-	l := open(t, exploration.ExploreOptions{Requests: 3})
+	l := open(t, rig.Options{Requests: 3})
 	o := reduced
 	o.Preemptions = 1
 	clean(t, search(t, l, o))
@@ -104,7 +105,7 @@ func TestTheReferenceIsCleanUnderStricterIsolation(t *testing.T) {
 	t.Parallel()
 	for _, level := range []string{"repeatable read", "serializable"} {
 		t.Run(level, func(t *testing.T) {
-			clean(t, search(t, open(t, exploration.ExploreOptions{Isolation: level}), reduced))
+			clean(t, search(t, open(t, rig.Options{Isolation: level}), reduced))
 		})
 	}
 }
@@ -112,7 +113,7 @@ func TestTheReferenceIsCleanUnderStricterIsolation(t *testing.T) {
 // In one process the requests share a connection pool. Only one of them runs at a time, so each statement can be assigned.
 func TestTheReferenceIsCleanOnOneSharedProcess(t *testing.T) {
 	t.Parallel()
-	clean(t, search(t, open(t, exploration.ExploreOptions{OneProcess: true}), reduced))
+	clean(t, search(t, open(t, rig.Options{OneProcess: true}), reduced))
 }
 
 func TestTheReferenceIsCleanInEveryCase(t *testing.T) {
@@ -124,7 +125,7 @@ func TestTheReferenceIsCleanInEveryCase(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			o := reduced
 			o.Preemptions = 1
-			clean(t, search(t, open(t, exploration.ExploreOptions{Case: c.Name}), o))
+			clean(t, search(t, open(t, rig.Options{Case: c.Name}), o))
 		})
 	}
 }
@@ -139,7 +140,7 @@ func shape(s *schedule.Schedule) (out []string) {
 
 func TestARaceIsFoundEveryTimeWithTheSameCounterexample(t *testing.T) {
 	t.Parallel()
-	l := open(t, exploration.ExploreOptions{Variant: "select-then-insert"})
+	l := open(t, rig.Options{Variant: "select-then-insert"})
 	o := reduced
 	o.KeepGoing = false
 	var first *schedule.Schedule
@@ -169,7 +170,7 @@ func replays(t *testing.T, path string, want []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := open(t, exploration.ExploreOptions{}.FromSetup(saved.Setup))
+	l := open(t, rig.Options{}.FromSetup(saved.Setup))
 	scenario, err := l.Scenario()
 	if err != nil {
 		t.Fatal(err)
@@ -185,20 +186,20 @@ func replays(t *testing.T, path string, want []string) {
 
 func TestTheReferenceSurvivesEveryCrashPoint(t *testing.T) {
 	t.Parallel()
-	survives(t, exploration.CrashOptions{}, 55)
-	survives(t, exploration.CrashOptions{Cross: true, Faults: []string{"kill-server-after"}}, 6)
-	survives(t, exploration.CrashOptions{Replayed: true, Faults: []string{"cut-after"}}, 5)
+	survives(t, crashes.Options{}, 55)
+	survives(t, crashes.Options{Cross: true, Faults: []string{"kill-server-after"}}, 6)
+	survives(t, crashes.Options{Replayed: true, Faults: []string{"cut-after"}}, 5)
 }
 
 func TestTheReferenceSurvivesStatementsThatHang(t *testing.T) {
 	t.Parallel()
-	survives(t, exploration.CrashOptions{Faults: []string{"hang"}}, 5)
+	survives(t, crashes.Options{Faults: []string{"hang"}}, 5)
 }
 
 // survives requires that every crash point was struck and nothing is violated.
-func survives(t *testing.T, o exploration.CrashOptions, points int) {
+func survives(t *testing.T, o crashes.Options, points int) {
 	t.Helper()
-	got, err := openAlone(t, exploration.ExploreOptions{StaleAfter: 300 * time.Millisecond, Deadline: 2 * time.Second}).Crash(t.Context(), o)
+	got, err := openAlone(t, rig.Options{StaleAfter: 300 * time.Millisecond, Deadline: 2 * time.Second}).Crash(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,8 +216,8 @@ func survives(t *testing.T, o exploration.CrashOptions, points int) {
 
 func TestACompletionAfterTheCommitIsConvictedByItsCrashPoints(t *testing.T) {
 	t.Parallel()
-	l := openAlone(t, exploration.ExploreOptions{Variant: "completion-after-commit", StaleAfter: 300 * time.Millisecond, Deadline: 2 * time.Second})
-	got, err := l.Crash(t.Context(), exploration.CrashOptions{Faults: []string{"kill-server", "kill-server-after"}})
+	l := openAlone(t, rig.Options{Variant: "completion-after-commit", StaleAfter: 300 * time.Millisecond, Deadline: 2 * time.Second})
+	got, err := l.Crash(t.Context(), crashes.Options{Faults: []string{"kill-server", "kill-server-after"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,10 +4,12 @@ package live
 
 import (
 	"context"
+	"io"
+	"log"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/workers"
 )
 
@@ -18,12 +20,12 @@ func TestWorkersCompareBalancesToo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	service := exploration.ExploreOptions{
+	service := rig.Options{
 		Target: targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: moves-twice"), Quiet: quietFor,
 	}
 	working, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- workers.Work(working, queue.DSN, service) }()
+	go func() { ended <- workers.Work(working, queue.DSN, service, log.New(io.Discard, "", 0)) }()
 	result, err := workers.Explore(t.Context(), queue.DSN, service, explore.Options{Preemptions: 1, Symmetry: true}, func() {})
 	if err != nil || result.Schedule == nil || !result.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%v: %s %q", err, result.Sentence(), result.Open)

@@ -12,6 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
@@ -29,7 +31,7 @@ func withLargeShop(b *testing.B, bug string, crashes bool, use func(*exploration
 	if err != nil {
 		b.Fatal(err)
 	}
-	o, began := exploration.ExploreOptions{Target: shop, Dir: b.TempDir()}, time.Now()
+	o, began := rig.Options{Target: shop, Dir: b.TempDir()}, time.Now()
 	if crashes {
 		o = o.WithCrashLimits()
 	}
@@ -95,7 +97,7 @@ func BenchmarkLargeCrash(b *testing.B) {
 			w := worst{}
 			for b.Loop() {
 				took := withLargeShop(b, bug, true, func(x *exploration.Exploration) {
-					got, err := x.Crash(b.Context(), exploration.CrashOptions{})
+					got, err := x.Crash(b.Context(), crashes.Options{})
 					if err != nil || !slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return !p.Outcome.Minor() }) {
 						b.Fatalf("%s, open %q: %v", got.Sentence(), got.Open, err)
 					}
@@ -128,7 +130,7 @@ func BenchmarkLargeCorrect(b *testing.B) {
 		w := worst{}
 		for b.Loop() {
 			took := withLargeShop(b, "", true, func(x *exploration.Exploration) {
-				got, err := x.Crash(b.Context(), exploration.CrashOptions{})
+				got, err := x.Crash(b.Context(), crashes.Options{})
 				if err != nil || got.Exit() != 0 {
 					b.Fatalf("%s, open %q: %v", got.Sentence(), got.Open, err)
 				}

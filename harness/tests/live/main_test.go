@@ -67,14 +67,14 @@ func orderServer(t testing.TB) target.Target {
 const quietFor = 20 * time.Second
 
 // open explores the bundled order server, or the target of o.
-func open(t testing.TB, o exploration.ExploreOptions) *exploration.Exploration {
+func open(t testing.TB, o rig.Options) *exploration.Exploration {
 	t.Helper()
 	o.Postgres = explored
 	return openAlone(t, o)
 }
 
 // openAlone is open with a PostgreSQL server for this exploration alone, which crash points kill.
-func openAlone(t testing.TB, o exploration.ExploreOptions) *exploration.Exploration {
+func openAlone(t testing.TB, o rig.Options) *exploration.Exploration {
 	t.Helper()
 	if o.Target.Name == "" {
 		o.Target, o.Program, o.Quiet = orderServer(t), binary, quietFor

@@ -5,6 +5,8 @@ package live
 import (
 	"context"
 	"fmt"
+	"io"
+	"log"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,7 +18,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/workers"
@@ -99,7 +101,7 @@ func TestALoadInSharesIsJudgedLikeAWholeOne(t *testing.T) {
 				defer stop()
 				for range 2 {
 					working.Go(func() {
-						if err := workers.Work(ctx, database, exploration.ExploreOptions{Target: tested}); err != nil {
+						if err := workers.Work(ctx, database, rig.Options{Target: tested}, log.New(io.Discard, "", 0)); err != nil {
 							t.Error(err)
 						}
 					})

@@ -14,6 +14,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -25,7 +27,7 @@ func twoServices(t *testing.T, stock string) *exploration.Exploration {
 		"compose.yaml": `services:
   orders: {build: ., depends_on: [stock], environment: {DATABASE_URL: "postgres://a:a@db/orders", STOCK_URL: "http://stock:8081"}}
   stock: {build: ., environment: {DATABASE_URL: "postgres://a:a@db/stock", STOCK: ` + stock + `}}`,
-		"target.yaml": fmt.Sprintf(`version: 3
+		"target.yaml": fmt.Sprintf(`version: 6
 start: {command: [%[1]q, orders], compose: orders, downloads: false, ready: tcp}
 stores: {"db:5432": postgres}
 companions: [{name: warehouse, command: [%[1]q, stock], compose: stock}]
@@ -40,7 +42,7 @@ key: {in: body, name: key, format: uuid4}`, built(t, "inventory")),
 	if err != nil {
 		t.Fatal(err)
 	}
-	return openAlone(t, exploration.ExploreOptions{Target: described, Quiet: quietFor})
+	return openAlone(t, rig.Options{Target: described, Quiet: quietFor})
 }
 
 func TestTheStatementsOfACalledCompanionAreOrdered(t *testing.T) {
@@ -55,7 +57,7 @@ func TestTheStatementsOfACalledCompanionAreOrdered(t *testing.T) {
 
 func TestACallToACompanionCanLoseItsAnswer(t *testing.T) {
 	t.Parallel()
-	got, err := twoServices(t, "repeats").Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-after"}, First: true})
+	got, err := twoServices(t, "repeats").Crash(t.Context(), crashes.Options{Faults: []string{"cut-after"}, First: true})
 	doubled := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool {
 		return strings.HasPrefix(p.SQL, "POST /reservations at warehouse") && p.Outcome.Breaks("at-most-once")
 	})

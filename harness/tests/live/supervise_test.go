@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // The processes are started again, and keep every promise about keys. The clients of a crashed process got no answer.
@@ -28,7 +28,7 @@ func TestACrashWithoutAFaultIsAViolationAndIsShownWithTheLog(t *testing.T) {
 	}
 
 	// The reduced search ends before the twentieth order.
-	search, err := open(t, exploration.ExploreOptions{Target: orders(t, inTransaction, "[./orders, -mode, crash]")}).Explore(t.Context(),
+	search, err := open(t, rig.Options{Target: orders(t, inTransaction, "[./orders, -mode, crash]")}).Explore(t.Context(),
 		explore.Options{Preemptions: schedule.Unbounded, Symmetry: true, KeepGoing: true})
 	if err != nil {
 		t.Fatal(err)

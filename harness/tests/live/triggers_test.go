@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // Two commits at the same time would both pass the trigger that refuses, and no schedule shows that.
@@ -39,7 +39,7 @@ func TestADeferredTriggerIsInDoubtIfItWritesOrRefusesACommit(t *testing.T) {
 				CREATE CONSTRAINT TRIGGER late AFTER INSERT ON %s INITIALLY DEFERRED
 				FOR EACH ROW EXECUTE FUNCTION late()`, tables, c.body, c.table)
 			service := orders(t, inTransaction, c.way, "{file: schema.sql}", fmt.Sprintf("{sql: %q}%s", schema, c.declared))
-			got := searchService(t, exploration.ExploreOptions{Target: service}, true)
+			got := searchService(t, rig.Options{Target: service}, true)
 			if !c.doubted {
 				clean(t, got)
 			} else if !slices.ContainsFunc(got.Open, func(why string) bool { return strings.Contains(why, "safe_triggers: [late]") }) {

@@ -8,7 +8,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // pointsOf names each crash point by its fault and step, and marks those with a violation.
@@ -28,8 +29,8 @@ var cuts = []string{"cut-before", "cut-after"}
 
 func TestOnlyACrashBetweenTwoCommitsLosesTheOrder(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: describe(t, "two-commits", orders)})
-	got := pointsOf(must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts}))(t))
+	x := open(t, rig.Options{Target: describe(t, "two-commits", orders)})
+	got := pointsOf(must(x.Crash(t.Context(), crashes.Options{Faults: cuts}))(t))
 	want := []string{
 		"cut-after INSERT keys: acked-durable", "cut-after INSERT orders",
 		"cut-before INSERT keys", "cut-before INSERT orders: acked-durable",
@@ -37,7 +38,7 @@ func TestOnlyACrashBetweenTwoCommitsLosesTheOrder(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("the crash points are\n%q, want\n%q", got, want)
 	}
-	first := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts, First: true}))(t)
+	first := must(x.Crash(t.Context(), crashes.Options{Faults: cuts, First: true}))(t)
 	if last := first.Points[len(first.Points)-1]; first.Violating != 1 || len(last.Outcome.Violated) == 0 {
 		t.Errorf("the crash points went on after the first violation: %q", pointsOf(first))
 	}
@@ -45,8 +46,8 @@ func TestOnlyACrashBetweenTwoCommitsLosesTheOrder(t *testing.T) {
 
 func TestARetryDoesNotHideALostOrderWhoseKeyNoRowShows(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: describe(t, "ignores-errors", orders)})
-	got := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts}))(t)
+	x := open(t, rig.Options{Target: describe(t, "ignores-errors", orders)})
+	got := must(x.Crash(t.Context(), crashes.Options{Faults: cuts}))(t)
 	if len(got.Points) != len(cuts) {
 		t.Fatalf("the crash points are %q", pointsOf(got))
 	}
@@ -63,8 +64,8 @@ func TestHalfAnExecutionIsLostWorkIfItsRetryIsRefusedAsCompleted(t *testing.T) {
 	for mistake, loses := range map[string]bool{"refuses-retries": false, "two-commits-and-refusals": true} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			x := open(t, exploration.ExploreOptions{Target: describe(t, mistake, orders+refuses)})
-			got := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts}))(t)
+			x := open(t, rig.Options{Target: describe(t, mistake, orders+refuses)})
+			got := must(x.Crash(t.Context(), crashes.Options{Faults: cuts}))(t)
 			lost := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Breaks("acked-durable") })
 			if lost != loses || !loses && got.Exit() != verdict.ExitHeld {
 				t.Errorf("the crash points are %q, and open is %q", pointsOf(got), got.Open)
@@ -80,8 +81,8 @@ func TestACallCountsAgainstAKeyOnlyIfItCarriesItOrComesAgain(t *testing.T) {
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			x := open(t, exploration.ExploreOptions{Target: describe(t, mistake, refunds+bank)})
-			if got := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts}))(t); got.Exit() != exit {
+			x := open(t, rig.Options{Target: describe(t, mistake, refunds+bank)})
+			if got := must(x.Crash(t.Context(), crashes.Options{Faults: cuts}))(t); got.Exit() != exit {
 				t.Errorf("exit code %d, want %d; the crash points are %q, and open is %q", got.Exit(), exit, pointsOf(got), got.Open)
 			}
 		})
@@ -122,8 +123,8 @@ func TestEachWriteToSQLiteFailsOnce(t *testing.T) {
 func TestASlowHeartbeatIsNoPartOfTheWork(t *testing.T) {
 	t.Parallel()
 	const lines = "request: {path: /payouts, body: '{\"cents\": 5}'}\neffects_within: 500ms\nnot_compared: [beats]\n" + bank
-	x := open(t, exploration.ExploreOptions{Target: describe(t, "none-but-heartbeat", lines)})
-	got := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: []string{"cut-before"}}))(t)
+	x := open(t, rig.Options{Target: describe(t, "none-but-heartbeat", lines)})
+	got := must(x.Crash(t.Context(), crashes.Options{Faults: []string{"cut-before"}}))(t)
 	if struck := strings.Join(pointsOf(got), ", "); got.Violating > 0 || !strings.Contains(struck, "outbox") || strings.Contains(struck, "beats") {
 		t.Errorf("the crash points are %s", struck)
 	}
@@ -131,8 +132,8 @@ func TestASlowHeartbeatIsNoPartOfTheWork(t *testing.T) {
 
 func TestCrashPointsEndOnceTheServiceRefusesAllNewRequests(t *testing.T) {
 	t.Parallel()
-	x := open(t, exploration.ExploreOptions{Target: describe(t, "runs-out at "+t.TempDir()+"/no-funds", orders)})
-	got, err := x.Crash(t.Context(), exploration.CrashOptions{Faults: append(slices.Clone(cuts), "cut-in-flight")})
+	x := open(t, rig.Options{Target: describe(t, "runs-out at "+t.TempDir()+"/no-funds", orders)})
+	got, err := x.Crash(t.Context(), crashes.Options{Faults: append(slices.Clone(cuts), "cut-in-flight")})
 	if err == nil || !strings.Contains(err.Error(), "has stopped executing new requests: one was answered 402") {
 		t.Errorf("%v, after the crash points %q", err, pointsOf(got))
 	}

@@ -12,11 +12,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
 )
 
 var everyOrder = explore.Options{Preemptions: schedule.Unbounded, Symmetry: true}
 
-func open(t *testing.T, o exploration.ExploreOptions) *exploration.Exploration {
+func open(t *testing.T, o rig.Options) *exploration.Exploration {
 	t.Helper()
 	o.Quiet = cmp.Or(o.Quiet, time.Minute) // so that a busy machine is not taken for a request that waits
 	x, clean, err := exploration.OpenTemporaryExploration(t.Context(), o)
@@ -34,11 +35,11 @@ func open(t *testing.T, o exploration.ExploreOptions) *exploration.Exploration {
 func TestALockInOneProcessProtectsNoOther(t *testing.T) {
 	t.Parallel()
 	shop := describe(t, "lock-in-process", orders)
-	one := open(t, exploration.ExploreOptions{Target: shop, OneProcess: true, Quiet: 300 * time.Millisecond})
+	one := open(t, rig.Options{Target: shop, OneProcess: true, Quiet: 300 * time.Millisecond})
 	if got := must(one.Explore(t.Context(), everyOrder))(t); got.Exit() != verdict.ExitInconclusive || got.Violating > 0 {
 		t.Errorf("in one process: %s %q", got.Sentence(), got.Open)
 	}
-	x := open(t, exploration.ExploreOptions{Target: shop})
+	x := open(t, rig.Options{Target: shop})
 	found := must(x.Explore(t.Context(), everyOrder))(t)
 	race := []string{"1 GET keys", "2 GET keys", "2 INSERT orders, PUT keys", "1 INSERT orders, PUT keys"}
 	wantSteps(t, found.Schedule, race...)
@@ -50,12 +51,12 @@ func TestALockInOneProcessProtectsNoOther(t *testing.T) {
 
 func TestAMendedServiceIsTriedAroundItsOldSchedule(t *testing.T) {
 	t.Parallel()
-	broken := open(t, exploration.ExploreOptions{Target: describe(t, "look-then-insert", orders)})
+	broken := open(t, rig.Options{Target: describe(t, "look-then-insert", orders)})
 	found := must(broken.Explore(t.Context(), everyOrder))(t)
 	if found.Schedule == nil {
 		t.Fatal(found.Sentence())
 	}
-	again := must(open(t, exploration.ExploreOptions{Target: describe(t, "none-after-a-look", orders)}).Replay(t.Context(), found.Schedule))(t)
+	again := must(open(t, rig.Options{Target: describe(t, "none-after-a-look", orders)}).Replay(t.Context(), found.Schedule))(t)
 	if again.Exit() != verdict.ExitHeld || !strings.Contains(again.Changed, "at step 3, request 2 sent INSERT orders, PUT keys") ||
 		again.Around.Schedules < 2 {
 		t.Errorf("%+v", again)
@@ -66,7 +67,7 @@ func TestDifferentRequestsMustEndLikeASerialOrder(t *testing.T) {
 	t.Parallel()
 	together := func(t *testing.T, mistake string) schedule.Result {
 		shop := describe(t, mistake, "endpoints: {buy: {path: /seats, body: '{}'}}\n")
-		x := open(t, exploration.ExploreOptions{Target: shop, Together: []string{"buy", "buy"}, Keys: rig.DifferentKeys})
+		x := open(t, rig.Options{Target: shop, Together: []string{"buy", "buy"}, Keys: rig.DifferentKeys})
 		return must(x.Explore(t.Context(), everyOrder))(t)
 	}
 	t.Run("correct", func(t *testing.T) {
@@ -94,7 +95,7 @@ func TestAServiceOfOneProcessIsExploredInOneProcess(t *testing.T) {
 		for _, way := range []string{"replicas: 1", "one_process: true"} {
 			t.Run(mistake+"/"+way, func(t *testing.T) {
 				t.Parallel()
-				o := exploration.ExploreOptions{Target: describe(t, mistake, orders, way)}
+				o := rig.Options{Target: describe(t, mistake, orders, way)}
 				if exit == verdict.ExitInconclusive {
 					o.Quiet = 300 * time.Millisecond // the second request waits for the lock, where no proxy sees it
 				}
@@ -112,10 +113,10 @@ func TestAServiceOfOneProcessIsExploredInOneProcess(t *testing.T) {
 // Requests that nobody orders are judged like a schedule.
 func TestLuckCountsTheAttemptsThatBreakAnInvariant(t *testing.T) {
 	t.Parallel()
-	luck := func(mistake string) exploration.Luck {
-		return must(open(t, exploration.ExploreOptions{Target: describe(t, mistake, orders)}).Luck(t.Context(), "at-most-once", 30))(t)
+	luck := func(mistake string) search.Luck {
+		return must(open(t, rig.Options{Target: describe(t, mistake, orders)}).Luck(t.Context(), "at-most-once", 30))(t)
 	}
-	if got := luck(""); got != (exploration.Luck{Attempts: 30}) {
+	if got := luck(""); got != (search.Luck{Attempts: 30}) {
 		t.Errorf("a correct service: %+v", got)
 	}
 	if got := luck("slow-insert"); got.Hits == 0 {
@@ -129,7 +130,7 @@ func TestEachScheduleHasItsOwnValueInAHeader(t *testing.T) {
 	for _, placeholder := range []string{"{{key}}", "{{unique}}"} {
 		lines := "key: {header: Request-Id}\n" +
 			"request: {path: /orders, headers: {Idempotency-Key: '" + placeholder + "'}, body: {cents: 500}}\n"
-		x := open(t, exploration.ExploreOptions{Target: describe(t, "", lines)})
+		x := open(t, rig.Options{Target: describe(t, "", lines)})
 		if got := must(x.Explore(t.Context(), everyOrder))(t); got.Exit() != verdict.ExitHeld {
 			t.Errorf("%s: %s %q", placeholder, got.Sentence(), got.Open)
 		}

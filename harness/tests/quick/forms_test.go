@@ -10,7 +10,8 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/store/memory"
 )
 
@@ -67,8 +68,8 @@ func TestAGuessedSuccessFailsOnlyIfARetryLeavesItsWorkUndone(t *testing.T) {
 		t.Run(c.shop, func(t *testing.T) {
 			t.Parallel()
 			lines := "request: {path: /form, body: '{}'}\nonce: [orders]\nanswers: {" + c.answers + "}\n"
-			x := open(t, exploration.ExploreOptions{Target: describe(t, c.shop, lines)})
-			got := must(x.Crash(t.Context(), exploration.CrashOptions{Faults: cuts, First: true}))(t)
+			x := open(t, rig.Options{Target: describe(t, c.shop, lines)})
+			got := must(x.Crash(t.Context(), crashes.Options{Faults: cuts, First: true}))(t)
 			if says := fmt.Sprint(pointsOf(got), got.Open, got.Assumed); got.Exit() != c.exit || !strings.Contains(says, c.says) {
 				t.Errorf("exit code %d, want %d and %q: %s", got.Exit(), c.exit, c.says, says)
 			}
@@ -91,7 +92,7 @@ func (s *shop) visit(w http.ResponseWriter, r *http.Request) {
 
 func TestADifferenceCountsOnlyIfTheSameOrderShowsItAgain(t *testing.T) {
 	t.Parallel()
-	const lines = "version: 4\nstores: {ROWS: memory-rows}\nnot_compared: [doors]\nonce: [sessions]\nrequest: {path: /visits, body: '{}'}\n"
+	const lines = "version: 6\nstores: {ROWS: memory-rows}\nnot_compared: [doors]\nonce: [sessions]\nrequest: {path: /visits, body: '{}'}\n"
 	got := test(t, load(t, lines, "MISTAKE: none"), "compete")
 	got.wants(t, verdict.ExitInconclusive)
 	if r := got.stage(t, "compete").Orders; !r.Searched() || !strings.Contains(fmt.Sprint(r.Open), "sessions.age") {

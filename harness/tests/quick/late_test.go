@@ -38,7 +38,7 @@ func TestAnAnswerOf202NeedsNoLaterWork(t *testing.T) {
 
 func TestARetryThatGetsASecondOrderNeedsNoSearchIfEachOperationWaits(t *testing.T) {
 	t.Parallel()
-	const lines = "version: 5\nstores: {ROWS: memory-rows}\neffects_within: 50ms\n"
+	const lines = "version: 6\nstores: {ROWS: memory-rows}\neffects_within: 50ms\n"
 	for _, way := range []string{"", "rewind: stores\n"} {
 		got := test(t, load(t, lines+way+orders, "MISTAKE: forgets-key"))
 		got.wants(t, verdict.ExitViolated, "at-most-once")

@@ -50,7 +50,7 @@ func withStock(stock string, shop http.Handler) http.Handler {
 
 func TestAStockInMemoryThatOutlastsTheFirstRewindsGetsNewProcesses(t *testing.T) {
 	t.Parallel()
-	shop := load(t, "version: 4\nstores: {ROWS: memory-rows}\nrewind: stores\n"+orders, "STOCK: '4'")
+	shop := load(t, "version: 6\nstores: {ROWS: memory-rows}\nrewind: stores\n"+orders, "STOCK: '4'")
 	test(t, shop, "explore").wants(t, verdict.ExitHeld)
 	if file := string(must(os.ReadFile(shop.File()))(t)); !strings.Contains(file, "rewind: processes") {
 		t.Errorf("the target file keeps its processes:\n%s", file)
@@ -69,7 +69,7 @@ func TestARateLimitInMemoryNeedsNoStartForEachAttempt(t *testing.T) {
 	} {
 		t.Run(c.env, func(t *testing.T) {
 			t.Parallel()
-			shop := load(t, "version: 4\nstores: {ROWS: memory-rows}\n"+orders, c.env)
+			shop := load(t, "version: 6\nstores: {ROWS: memory-rows}\n"+orders, c.env)
 			test(t, shop, "explore", "crash-points").wants(t, c.exit, c.failed...)
 			if file := string(must(os.ReadFile(shop.File()))(t)); strings.Contains(file, c.needless) {
 				t.Errorf("the target file has %q:\n%s", c.needless, file)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/store/memory"
@@ -102,7 +103,7 @@ func test(t *testing.T, shop target.Target, only ...string) tested {
 func (got tested) wants(t *testing.T, exit int, failed ...string) {
 	t.Helper()
 	again := must(stages.RejudgeAsRun(got.dir))(t)
-	for name, result := range map[string]reports.Combined{"the test": got.Combined, "its saved facts": reports.NewCombined(again.Result)} {
+	for name, result := range map[string]reports.Combined{"the test": got.Combined, "its saved facts": reports.Combined(again.Result)} {
 		var checks []string
 		for _, f := range result.Result().Judge().Findings {
 			checks = append(checks, f.Invariant)
@@ -113,9 +114,9 @@ func (got tested) wants(t *testing.T, exit int, failed ...string) {
 	}
 }
 
-func (got tested) stage(t *testing.T, name string) reports.Stage {
+func (got tested) stage(t *testing.T, name string) combined.Stage {
 	t.Helper()
-	i := slices.IndexFunc(got.Stages, func(s reports.Stage) bool { return s.Name == name && s.NotRun == "" })
+	i := slices.IndexFunc(got.Stages, func(s combined.Stage) bool { return s.Name == name && s.NotRun == "" })
 	if i < 0 {
 		t.Fatalf("%s did not run\n%s", name, got.summary)
 	}

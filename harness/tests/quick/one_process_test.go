@@ -61,7 +61,7 @@ func TestOnlyThePlainRequestTakesBackProcessesAndKills(t *testing.T) {
 	} {
 		t.Run(c.habits+c.start, func(t *testing.T) {
 			t.Parallel()
-			shop := load(t, "version: 4\nstores: {ROWS: memory}\n"+orders+logIn, "HABITS: "+c.habits, c.start)
+			shop := load(t, "version: 6\nstores: {ROWS: memory}\n"+orders+logIn, "HABITS: "+c.habits, c.start)
 			got := test(t, shop, "crash-points")
 			alone := must(target.Load(shop.File()))(t).Start.OneProcess
 			said := strings.Join(strings.Fields(got.summary), " ")

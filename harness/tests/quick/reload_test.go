@@ -41,7 +41,7 @@ func withMemory(habit string, next http.Handler) http.Handler {
 
 func TestRoutesShareProcessesUnlessTheirMemoryChangesTheResult(t *testing.T) {
 	t.Parallel()
-	const lines = `version: 4
+	const lines = `version: 6
 stores: {ROWS: memory}
 endpoints:
   one: {path: '/orders?one', body: '{"cents": 5}', key: {header: Idempotency-Key}}

@@ -61,7 +61,7 @@ func (s *shop) checkOut(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode("ordered")
 }
 
-const withCart = "version: 4\nstores: {ROWS: memory-rows}\nrequest: {path: /checkout, body: '{}'}\n" +
+const withCart = "version: 6\nstores: {ROWS: memory-rows}\nrequest: {path: /checkout, body: '{}'}\n" +
 	"setup: [{request: {path: /carts, body: '{}'}}]\n"
 
 func TestASessionIsSetAsideButNotTheOrdersFromIt(t *testing.T) {

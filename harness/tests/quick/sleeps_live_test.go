@@ -45,7 +45,7 @@ http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Shop).se
 
 func TestAClaimThatExpiresDuringAShortenedSleepIsFound(t *testing.T) {
 	t.Parallel()
-	const file = "version: 4\nstart: {command: [python3, shop.py], env: {STORE: '{{redis_addr}}'}}\nrequest: {path: /payments, body: '{}'}\n"
+	const file = "version: 6\nstart: {command: [python3, shop.py], env: {STORE: '{{redis_addr}}'}}\nrequest: {path: /payments, body: '{}'}\n"
 	dir := t.TempDir()
 	for name, text := range map[string]string{"shop.py": sleepyShop, "idemstorm.yaml": file} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

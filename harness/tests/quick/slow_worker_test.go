@@ -48,7 +48,7 @@ func (s *shop) relayAfter(signal string) {
 
 func TestAJobThatTheCheckHasSeenIsFoundAlthoughItsWorkerStartsAfterTheSearch(t *testing.T) {
 	t.Parallel()
-	const lines = "version: 5\nstores: {ROWS: memory-rows}\nrequest: {path: /relayed, body: '{}'}\neffects_within: 100ms\n" +
+	const lines = "version: 6\nstores: {ROWS: memory-rows}\nrequest: {path: /relayed, body: '{}'}\neffects_within: 100ms\n" +
 		"companions: [{name: relay, command: [%q], env: {RELAY_AFTER: %q}}]\n"
 	explore := func(requests int, check *calibration.Check) *calibration.Explored {
 		signal := t.TempDir()

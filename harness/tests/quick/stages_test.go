@@ -17,7 +17,7 @@ const refusesOtherBodies = "other_body: '{\"cents\": 5}'\nanswers: {mismatch: [4
 
 func TestACorrectServicePassesEveryStage(t *testing.T) {
 	t.Parallel()
-	const allStages = "version: 3\nstores: {ROWS: memory}\n" // later versions have a short test
+	const allStages = "version: 6\nstores: {ROWS: memory}\n" // later versions have a short test
 	got := test(t, load(t, allStages+orders+refusesOtherBodies+"lock_lifetime: none\n", "MISTAKE: none"))
 	got.wants(t, verdict.ExitHeld)
 	for _, name := range []string{"check", "explore", "answers", "variations", "race", "crash-points", "mismatch", "storm", "outage", "crash"} {

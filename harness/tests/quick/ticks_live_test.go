@@ -15,7 +15,7 @@ import (
 
 func TestATickRaisesNoQuestionButTheSameWriteOfARequestDoes(t *testing.T) {
 	t.Parallel()
-	const lines = "version: 5\nstores: {ROWS: memory-rows}\nrequest: {path: /purchases, body: '{\"cents\": {{number:100-900}}}'}\n"
+	const lines = "version: 6\nstores: {ROWS: memory-rows}\nrequest: {path: /purchases, body: '{\"cents\": {{number:100-900}}}'}\n"
 	run := func(t *testing.T, stage, mistake string, exit int) {
 		ticked := filepath.Join(t.TempDir(), "ticked")
 		file := load(t, lines, fmt.Sprintf("TICKED: %q, MISTAKE: %q", ticked, mistake)).File()

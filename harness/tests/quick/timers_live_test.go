@@ -16,7 +16,7 @@ import (
 func TestTheTimersOfTwoProcessesMeet(t *testing.T) {
 	t.Parallel()
 	run := func(t *testing.T, mistake, lines string) tested {
-		const payouts = "version: 4\nstores: {ROWS: memory}\nendpoints:\n  payouts: {path: /payouts, body: '{\"cents\": {{number:100-900}}}'}\n"
+		const payouts = "version: 6\nstores: {ROWS: memory}\nendpoints:\n  payouts: {path: /payouts, body: '{\"cents\": {{number:100-900}}}'}\n"
 		file := load(t, payouts+lines, "MISTAKE: "+mistake).File()
 		if err := os.WriteFile(filepath.Join(filepath.Dir(file), "go.mod"), []byte("require github.com/robfig/cron/v3 v3.0.1\n"), 0o600); err != nil {
 			t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 
 func TestWhatAStageShowsAtOnceOutlastsAnInterruption(t *testing.T) {
 	t.Parallel()
-	const rewinding = "version: 4\nstores: {ROWS: memory-rows}\nrewind: stores\nrequest: {path: /claims, body: '{}'}\n"
+	const rewinding = "version: 6\nstores: {ROWS: memory-rows}\nrewind: stores\nrequest: {path: /claims, body: '{}'}\n"
 	for _, c := range []struct{ stage, lines, told, kept string }{
 		{"explore", "lock_lifetime: none\n", "Found: ", "executed-not-refused"},
 		{"crash-points", "answers: {try_again: [{status: 400}]}\n", "a key is blocked", "a key is blocked"},

@@ -71,7 +71,7 @@ const (
 // findKey finds out by what the service can tell a repeated call.
 func (e *entry) findKey(r *http.Request, params callkey.Params, o Options) {
 	endpoint := r.Method + " " + r.URL.EscapedPath() + " at " + o.Service
-	key := callkey.Rule{Name: o.Key, Guess: !o.NoGuess}.Find(r.Header, params)
+	key := callkey.Rule{Name: o.Key}.Find(r.Header, params)
 	switch {
 	case key.Value != "":
 		e.key, e.sent = callKey{endpoint: endpoint, value: key.Value}, true
@@ -212,18 +212,6 @@ func (l *Ledger) CallsSince(from time.Time) (calls []ExecutedCall) {
 		call := e.ExecutedCall
 		call.Repeats = max(0, uses[e.key]-1)
 		calls = append(calls, call)
-	}
-	return calls
-}
-
-// ExemptSince lists the calls that CallsSince leaves out because they are exempt. They were carried out all the same.
-func (l *Ledger) ExemptSince(from time.Time) (calls []ExecutedCall) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, e := range l.entries {
-		if e.exempt && !e.At.Before(from) {
-			calls = append(calls, e.ExecutedCall)
-		}
 	}
 	return calls
 }

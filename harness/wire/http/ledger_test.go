@@ -151,31 +151,28 @@ func TestAFieldIsAKeyOnlyIfTheTargetFileSaysSo(t *testing.T) {
 	}
 }
 
-func TestGuessedKeysAreNamedAndExemptCallsAreCountedByKind(t *testing.T) {
-	for noGuess, want := range map[bool]struct{ calls, repeats, assumed int }{false: {2, 1, 1}, true: {3, 0, 0}} {
-		var ledger httpwire.Ledger
-		proxy, err := httpwire.Listen(httpwire.Options{
-			Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), Ledger: &ledger, NoGuess: noGuess,
-			Once: func(r *http.Request) string { return r.URL.Path },
-		})
+func TestASimilarNameIsNoKeyAndExemptCallsAreCountedByKind(t *testing.T) {
+	var ledger httpwire.Ledger
+	proxy, err := httpwire.Listen(httpwire.Options{
+		Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), Ledger: &ledger,
+		Once: func(r *http.Request) string { return r.URL.Path },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	for _, path := range []string{"/charges", "/charges", "/mails"} {
+		resp, err := http.Post(proxy.URL()+path, "application/json", strings.NewReader(`{"idempotent": "yes"}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer proxy.Close()
-		for _, path := range []string{"/charges", "/charges", "/mails"} {
-			resp, err := http.Post(proxy.URL()+path, "application/json", strings.NewReader(`{"idempotent": "yes"}`))
-			if err != nil {
-				t.Fatal(err)
-			}
-			resp.Body.Close()
-		}
-		calls := ledger.CallsSince(time.Time{})
-		if len(calls) != want.calls || calls[0].Repeats != want.repeats || len(ledger.Assumed()) != want.assumed {
-			t.Errorf("%+v, assumed %q; want %+v", calls, ledger.Assumed(), want)
-		}
-		ledger.Exempt(time.Time{}, 1)
-		if left := ledger.CallsSince(time.Time{}); len(left) != want.calls-2 {
-			t.Errorf("one charge and one mail are exempt, and these are left: %+v", left)
-		}
+		resp.Body.Close()
+	}
+	if calls := ledger.CallsSince(time.Time{}); len(calls) != 3 || calls[0].Repeats != 0 {
+		t.Errorf("%+v", calls)
+	}
+	ledger.Exempt(time.Time{}, 1)
+	if left := ledger.CallsSince(time.Time{}); len(left) != 1 {
+		t.Errorf("one charge and one mail are exempt, and these are left: %+v", left)
 	}
 }

@@ -60,7 +60,6 @@ type Options struct {
 	Ledger  *Ledger                    // nil for none
 	Service string                     // name in the ledger
 	Key     string                     // header or field by which the service tells a repeated call, or NoKey; "" if nobody has said so
-	NoGuess bool                       // without Key, only Idempotency-Key counts, and no similar name
 	Once    func(*http.Request) string // names a kind of call that must happen once; "" for other calls; nil if nobody said which these are
 
 	Undeclared bool // it takes the calls to all hosts that nobody has described, and names each by its host

@@ -31,7 +31,7 @@ var server *mysql.Server
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "mysqlwire")
 	if err == nil {
-		server, err = mysql.Start(context.Background(), filepath.Join(dir, "log"))
+		server, err = mysql.StartFrom(context.Background(), "", filepath.Join(dir, "log"), mysql.Name)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

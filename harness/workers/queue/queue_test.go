@@ -27,7 +27,7 @@ const hangs = "IDEMSTORM_TEST_QUEUE"
 
 func TestMain(m *testing.M) {
 	if queue := os.Getenv(hangs); queue != "" {
-		err := Work(context.Background(), queue, same, func(context.Context, Task) (any, error) {
+		err := Work(context.Background(), queue, same, func() {}, func(context.Context, Task) (any, error) {
 			fmt.Println("begun")
 			select {}
 		})
@@ -85,7 +85,7 @@ func start(t *testing.T, queue string, terms SharedConfig, do func(Task) (any, e
 	done := make(chan error, 1)
 	var running sync.WaitGroup
 	running.Go(func() {
-		done <- Work(ctx, queue, terms, func(_ context.Context, task Task) (any, error) { return do(task) })
+		done <- Work(ctx, queue, terms, func() {}, func(_ context.Context, task Task) (any, error) { return do(task) })
 	})
 	t.Cleanup(func() { cancel(); running.Wait() })
 	return done
@@ -246,7 +246,7 @@ func TestAWorkerThatIsToldToEndGivesALongTaskBack(t *testing.T) {
 		func(_ context.Context, task Task) (any, error) { return echo(task) },
 	} {
 		ctx, terminate := context.WithCancel(t.Context())
-		err := Work(linger.WithLimit(ctx), queue, same, func(ctx context.Context, task Task) (any, error) {
+		err := Work(linger.WithLimit(ctx), queue, same, func() {}, func(ctx context.Context, task Task) (any, error) {
 			terminate()
 			return do(ctx, task)
 		})
@@ -269,7 +269,7 @@ func TestAWorkerThatIsToldToEndFinishesItsTask(t *testing.T) {
 	ctx, terminate := context.WithCancel(t.Context())
 	defer terminate()
 	var cancelled error
-	err := Work(ctx, queue, same, func(ctx context.Context, task Task) (any, error) {
+	err := Work(ctx, queue, same, func() {}, func(ctx context.Context, task Task) (any, error) {
 		terminate()
 		cancelled = ctx.Err()
 		return echo(task)

@@ -63,13 +63,8 @@ func (t Task) Context(ctx context.Context) (wanted context.Context, stop func())
 }
 
 // Work does one task after the other until ctx ends; it finishes the last one, or gives it back if ctx limits the wait
-// for that. Coordinators with other terms end it with ErrRefused.
-func Work(ctx context.Context, dsn string, terms SharedConfig, do func(context.Context, Task) (any, error)) (err error) {
-	return WorkWhenReady(ctx, dsn, terms, func() {}, do)
-}
-
-// WorkWhenReady is Work that calls ready when the coordinators count this worker.
-func WorkWhenReady(ctx context.Context, dsn string, terms SharedConfig, ready func(), do func(context.Context, Task) (any, error)) (err error) {
+// for that. Coordinators with other terms end it with ErrRefused. It calls ready when they count this worker.
+func Work(ctx context.Context, dsn string, terms SharedConfig, ready func(), do func(context.Context, Task) (any, error)) (err error) {
 	m, err := join(ctx, dsn, roleWorker)
 	if err != nil {
 		return err

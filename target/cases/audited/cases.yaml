@@ -4,7 +4,7 @@ copy: [., ../refunds/package.json, ../refunds/package-lock.json]
 npm: .
 write:
   idemstorm.yaml: |
-    version: 5
+    version: 6
     start: {command: [node, server.js], downloads: false, env: {MISTAKE: <mistake>}}
     schema: {file: schema.sql}
     request: {path: /trades, body: {ticker: ACME, lots: 2}}

@@ -5,7 +5,7 @@ copy: [., ../refunds/package.json, ../refunds/package-lock.json]
 npm: .
 write:
   idemstorm.yaml: |
-    version: 5
+    version: 6
     start: {command: [node, server.js], downloads: false, env: {REMINDS: "<reminds>"}}
     schema: {file: schema.sql}
     <lines>

@@ -8,7 +8,7 @@ with:
   source: --curl=<curl>
   buy-pass: curl localhost:3000/passes -H Idempotency-Key:1 --json {}
   library: |-
-    version: 5
+    version: 6
     start: {command: [node, server.js], downloads: false}
     schema: {file: schema.sql}
 
@@ -108,7 +108,7 @@ cases:
   - name: two requests meet in a store without a proxy
     write:
       idemstorm.yaml: |
-        version: 4
+        version: 6
         start: {command: [python3, lockers.py], downloads: false}
         stores: {DATABASE: sqlite}
         request: {path: /rentals, body: {lockers: 3}}
@@ -163,7 +163,7 @@ cases:
         sets: rules
         write:
           idemstorm.yaml: |
-            version: 4
+            version: 6
             start: {command: [node, memory.js], one_process: true, downloads: false}
             setup: [{request: {path: /readers}}]
             request: {path: /tickets}
@@ -181,7 +181,7 @@ cases:
     sets: rules
     write:
       idemstorm.yaml: |
-        version: 5
+        version: 6
         start: {command: [node, server.js], one_process: true, downloads: false}
         schema: {file: schema.sql}
         setup: [{request: {path: /backlog/visits}}]

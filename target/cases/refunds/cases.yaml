@@ -16,7 +16,7 @@ with:
   order: curl -X POST localhost:3000/orders -H Idempotency-Key:1
   doubled: wallets.cents changed by 5000, but one execution changes it by 2500
   service: |-
-    version: 4
+    version: 6
     start: {command: [node, server.js], downloads: false}
     schema: {file: schema.sql}
 

@@ -28,7 +28,7 @@ cases:
     before: mkdir <tmp>/shared <tmp>/private
     write:
       idemstorm.yaml: |
-        version: 5
+        version: 6
         start: {command: [node, by_id.js], downloads: false}
         schema: {file: schema.sql}
         stores: {NATS_URL: nats}

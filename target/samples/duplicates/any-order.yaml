@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [node, server.js], env: {WEBHOOK_SECRET: example-secret}}
 schema: {file: schema.sql}
 webhook: {sender: stripe, secret: example-secret}

@@ -89,7 +89,7 @@ cases:
       - name: a sealed service gets a copy of the database in its folder
         write:
           own.yaml: |
-            version: 3
+            version: 6
             start: {command: [python3, sqlite.py], env: {DATABASE: shop.db}, downloads: false}
             request: {path: /orders, body: {item: a-planted-item}}
         env: {BROKEN: 1}
@@ -113,7 +113,7 @@ cases:
         before: ln -s <tmp> linked
         write:
           late.yaml: |
-            version: 3
+            version: 6
             start: {command: [python3, sqlite.py], env: {DATABASE: linked/shop.db, LATE: "1"}, downloads: false}
             request: {path: /orders, body: {item: book}}
         env: {BROKEN: 1}

@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [node, server.js]}
 schema: {file: schema.sql}
 key: {in: none}

@@ -112,7 +112,7 @@ cases:
     npm: .
     write:
       idemstorm.yaml: |
-        version: 4
+        version: 6
         start: {command: [node, bullmq.js, web], downloads: false}
         companions: [{name: worker, command: [node, bullmq.js, worker], replicas: 2}]
         schema: {file: schema.sql}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -21,7 +20,7 @@ const takenWithin = 2 * time.Second
 
 // takesNeighbours reports whether another message can be delivered during a crash point.
 func (x *crashRun) takesNeighbours() bool {
-	return x.Bed.Target.Consumes() && target.Has(x.Bed.Target, target.ShortTest) && !x.Ops.Traits().Exclusive
+	return x.Bed.Target.Consumes() && !x.Ops.Traits().Exclusive
 }
 
 // besideMessage holds the first step of a message until its process has settled a later one, and then fails that step.

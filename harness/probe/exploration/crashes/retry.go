@@ -12,7 +12,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file sends one more retry after a crash point has had its success. No client owes that retry, so work that only
@@ -67,10 +66,10 @@ func hidesLoss(before, after []effect.Difference) bool {
 	return !slices.ContainsFunc(after, isDoubled) || slices.ContainsFunc(before, isLostUpdate)
 }
 
-// mayBeLostWork leaves out rows that may be bookkeeping if the target file is older than its duties.
+// mayBeLostWork reports whether a difference is a missing change that may be work.
 func (x *crashRun) mayBeLostWork(d effect.Difference) bool {
 	leaves := effect.Change{Store: d.Store}.Leaves()
-	return d.Usual && !d.More && (d.Class == effect.Effect || leaves || d.Doubt != "" && target.Has(x.Bed.Target, target.AllDuties))
+	return d.Usual && !d.More && (d.Class == effect.Effect || leaves || d.Doubt != "")
 }
 
 // mayLackOnlyKey reports whether what is missing after a success may be the record of its key: the execution is there,

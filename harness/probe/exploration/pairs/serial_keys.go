@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
@@ -12,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/store"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys
@@ -62,7 +60,7 @@ func (c *requestGroup) changedKeys(ended operation.Result, names *strings.Replac
 		}
 		was, is := keyValues(change.Old, names), keyValues(change.New, names)
 		for field := range is {
-			if was[field] = cmp.Or(was[field], "0"); !c.comparesKey(change.Store, effect.Place{Table: change.TableName(), Column: field}, was[field], is[field]) {
+			if was[field] = cmp.Or(was[field], "0"); (effect.Place{Table: change.TableName(), Column: field}).In(c.x.notCompared()) {
 				delete(was, field)
 				delete(is, field)
 			}
@@ -81,21 +79,4 @@ func keyValues(row []byte, names *strings.Replacer) map[string]string {
 		return map[string]string{}
 	}
 	return serial.Timeless(serial.Values([]byte(names.Replace(string(row))), nil))
-}
-
-// comparesKey reports whether a change counts. In a file of version 1, a number that rises by at most one for each
-// request is taken for a counter.
-func (c *requestGroup) comparesKey(in effect.Store, p effect.Place, was, is string) bool {
-	t := c.x.Bed.Target
-	before, _ := strconv.Atoi(was)
-	after, err := strconv.Atoi(is)
-	counts := err == nil && after > before && after-before <= len(c.names)
-	if p.In(c.x.notCompared()) || !counts || target.Has(t, target.NoGuesses) || p.In(t.Once) {
-		return !p.In(c.x.notCompared())
-	}
-	c.x.Judge.Note(invariant.JudgeEffects(effect.Comparison{
-		Declared:    effect.Declared{Guess: true},
-		Differences: []effect.Difference{{Place: p, During: effect.Tested, Store: in, Sum: true, ByOne: true, Existing: true}},
-	}))
-	return false
 }

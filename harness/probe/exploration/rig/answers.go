@@ -47,8 +47,7 @@ func (x *Rig) staysUnclear(client *explore.Client, a explore.Attempt) bool {
 	case contract.AnswerUnclear:
 		return true
 	case contract.AnswerRefused:
-		inProgress := x.Contract.Meanings.Undeclared == contract.ByWords && contract.IsInProgress(a.Answer)
-		return x.Bed.Target.StaleAfter() == 0 && !inProgress && (!x.ExpectsExpiry() || x.outlastsSuccess(a))
+		return x.Bed.Target.StaleAfter() == 0 && (!x.ExpectsExpiry() || x.outlastsSuccess(a))
 	}
 	return false
 }
@@ -76,14 +75,11 @@ func (x *Rig) Patience() time.Duration {
 	return x.Judge.Recovery
 }
 
-// assumedOfAnswers lists the guesses about answers and addresses that were used so far.
+// assumedOfAnswers lists what the verdicts so far take for granted.
 func (x *Rig) assumedOfAnswers() []string {
 	lines := slices.Concat(service.Assumed(x.Bed), x.Known.Snapshot().Assumed, x.Judge.Assumed())
 	if x.hasAged {
 		lines = append(lines, assumedOfAgeing)
-	}
-	for _, client := range x.Clients {
-		lines = append(lines, client.Assumed()...)
 	}
 	return lines
 }

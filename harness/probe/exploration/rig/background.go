@@ -7,7 +7,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // findBackground is FindJobs with the usual request.
@@ -17,7 +16,7 @@ func (x *Rig) findBackground(ctx context.Context) error {
 		Prepare: x.prepareCase(&c),
 		Send:    func(ctx context.Context) bool { return x.Ask(ctx, x.Clients[0], c).Status != 0 },
 	})
-	if err == nil && target.Has(x.Bed.Target, target.IdleWorkers) && x.Ops.Traits().DeclaresWork && x.checked().QueuesNothing() {
+	if err == nil && x.Ops.Traits().DeclaresWork && x.checked().QueuesNothing() {
 		x.Jobs.FindIdle(ctx, x.checked().Prompt())
 		x.Learn(calibration.Calibration{Idle: x.Jobs.Found().Idle()})
 	}

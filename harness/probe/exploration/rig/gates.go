@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/store"
+	callstore "github.com/idemstorm/idemstorm/harness/store/calls"
 	"github.com/idemstorm/idemstorm/harness/store/step"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -43,10 +44,10 @@ func (x *system) FreeLastServer() {
 	}
 }
 
-// orders reports whether what goes to a store or a service are steps. A shared testbed offers explore.MemorySteps to each search.
+// orders reports whether what goes to a store or a service are steps. A shared testbed offers callstore.MemorySteps to each search.
 func (x *system) orders(service string) bool {
 	_, declared := x.Opts.Target.Calls[service]
-	return service != explore.MemorySteps || x.Opts.memory || declared
+	return service != callstore.MemorySteps || x.Opts.memory || declared
 }
 
 // installGates lets the stage decide on each step of the requests and of the background work.

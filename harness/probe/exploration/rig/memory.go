@@ -12,19 +12,19 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	callstore "github.com/idemstorm/idemstorm/harness/store/calls"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // hooks make the lines of a service steps if they use variables that requests share: those of Python and Ruby. Services in other languages can call the URL
-// in explore.MemorySteps by themselves.
+// in callstore.MemorySteps by themselves.
 //
 //go:embed memory
 var hooks embed.FS
 
-// offerSteps gives a service the URL in explore.MemorySteps.
+// offerSteps gives a service the URL in callstore.MemorySteps.
 func offerSteps(t *target.Target) {
-	calls := map[string]target.Call{explore.MemorySteps: {Answers: []target.CallAnswer{{Request: "GET /", Status: 204}}, Once: []string{}}}
+	calls := map[string]target.Call{callstore.MemorySteps: {Answers: []target.CallAnswer{{Request: "GET /", Status: 204}}, Once: []string{}}}
 	maps.Copy(calls, t.Calls)
 	t.Calls = calls
 }

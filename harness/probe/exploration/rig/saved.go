@@ -75,10 +75,13 @@ func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r
 	if err != nil {
 		return Rejudged{damage: []string{"the saved result could not be judged again: " + err.Error()}}
 	}
+	guesses := savedGuesses(dir)
 	controls := map[int64]*effect.Model{}
 	for id, e := range wholes {
+		guesses.DeclareAnswers(&e.Whole.Contract.Meanings)
 		if e.Whole.Effects != nil {
 			declare(&e.Whole.Effects.Declared)
+			guesses.DeclarePlaces(&e.Whole.Effects.Declared)
 		}
 		controls[id] = effect.Classify(*cmp.Or(e.Whole.Effects, &effect.Facts{}))
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Explore runs the schedules of a case and judges each of them. If o asks for a reduction, only a sound one is made.
@@ -23,7 +22,7 @@ func (x *Searcher) Explore(ctx context.Context, o explore.Options) (schedule.Res
 	if all, _ := x.meetings(); len(all) > 0 && !explore.IsLikeliest(o) {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
-	if x.FailsInControls() && !o.KeepGoing && (target.Has(x.Bed.Target, target.ShortTest) || x.Ops.Traits().WorksLate) { // further schedules would only delay that finding
+	if x.FailsInControls() && !o.KeepGoing { // further schedules would only delay that finding
 		ofRequests.Time, ofRequests.Latest = x.Ops.Traits().WorkWithin, time.Time{}
 		ofRequests = explore.WithBudget(ofRequests, 0)
 		needless = explore.StoppedAt(ofRequests.Time)

@@ -214,12 +214,8 @@ func (x *Searcher) exploreJobs(ctx context.Context, o explore.Options, result sc
 		default:
 			result = result.WithJobs(part)
 		}
-		switch {
-		case m.with != itself, m.locksExpire, !explore.WritesExpiringKey(x.Stage, m.job):
-		case target.Has(x.Bed.Target, target.AllDuties):
+		if m.with == itself && !m.locksExpire && explore.WritesExpiringKey(x.Stage, m.job) {
 			all = append(all, meeting{job: m.job, with: itself, locksExpire: true})
-		default:
-			x.NoteGap(&result, duty.Gap{Obstacle: duty.LastingLock, At: rig.ShortEntry(m.job)})
 		}
 	}
 	x.Stage.ResumeJobs()

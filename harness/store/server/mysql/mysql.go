@@ -52,15 +52,8 @@ type Server struct {
 	proc     *process.Process
 }
 
-// Start creates an empty database, and returns when the server answers. The server's output goes to the file log.
-func Start(ctx context.Context, log string) (s *Server, err error) { return StartNamed(ctx, log, Name) }
-
-// StartNamed is Start with another name for the database.
-func StartNamed(ctx context.Context, log, database string) (s *Server, err error) {
-	return StartFrom(ctx, "", log, database)
-}
-
-// StartFrom is StartNamed with the programs in a folder; "" searches for them.
+// StartFrom creates an empty database, and returns when the server answers. The server's output goes to the file log.
+// binDir is the folder of its programs; "" searches for them.
 func StartFrom(ctx context.Context, binDir, log, database string) (s *Server, err error) {
 	s = &Server{password: rand.Text(), log: log, database: database}
 	if s.program, err = install.MySQL.From(binDir).Program(ctx); err != nil {

@@ -17,7 +17,7 @@ func TestManyServersStartAtOnceAndLeaveNothing(t *testing.T) {
 	for range 6 {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			s, err := Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+			s, err := StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "log"), Name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,14 +39,14 @@ func TestTheStartOfAServerCountsAsNoConnectionOfTheService(t *testing.T) {
 		Passes:  func(string) bool { return false },
 		Refused: func(addr string) { t.Errorf("a connection to %s was refused", addr) },
 	})()
-	s, err := Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+	s, err := StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "log"), Name)
 	if err = errors.Join(err, s.Stop()); err != nil {
 		t.Fatal(err)
 	}
 }
 
 func TestTablesTakeEveryCharacterAndTimeZonesHaveNames(t *testing.T) {
-	s, err := Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+	s, err := StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "log"), Name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -107,9 +107,6 @@ func (d *Database) DSN() string { return d.dsn }
 // Addr is the server's address, as host:port.
 func (d *Database) Addr() string { return d.addr }
 
-// Name is the name of the database or schema.
-func (d *Database) Name() string { return d.name }
-
 // Close drops the database and cuts the sessions that still use it. It may be called again.
 func (d *Database) Close(ctx context.Context) error {
 	defer d.lock.release()

@@ -49,7 +49,7 @@ func TestWithoutCREATEDBASchemaIsUsed(t *testing.T) {
 		check(t, err)
 		ours := connect(t, database.DSN())
 		execute(t, ours, `CREATE TABLE users (name text)`)
-		if got := queryText(t, ours, `SELECT 'users'::regclass::oid::regclass::text || ' ' || current_schema()`); got != "users "+database.Name() {
+		if got := queryText(t, ours, `SELECT 'users'::regclass::oid::regclass::text || ' ' || current_schema()`); got != "users "+database.name {
 			t.Errorf("%s: our table is %s", form, got)
 		}
 		if got := queryText(t, ours, `SHOW work_mem`); got != "5MB" {

@@ -22,7 +22,7 @@ func abandon(t *testing.T, admin *pgx.Conn, dsn string) (name string) {
 	database, err := CreateOnServer(t.Context(), dsn)
 	check(t, err)
 	database.lock.release()
-	name = database.Name()
+	name = database.name
 	eventually(t, 30*time.Second, "its sessions have ended", func() bool {
 		return queryText(t, admin, `SELECT ((SELECT count(*) FROM pg_stat_activity WHERE datname = '`+name+`') +
 			(SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid::bigint = `+strconv.FormatUint(uint64(uint32(lockKey(name))), 10)+`))::text`) == "0"
@@ -58,7 +58,7 @@ func TestOnlyWhatAKilledProgramHasLeftIsSwept(t *testing.T) {
 	if want := []string{killed, elsewhere}; !slices.Equal(dropped, slices.Sorted(slices.Values(want))) {
 		t.Errorf("dropped %v, want %v", dropped, want)
 	}
-	for _, name := range []string{"theirs", "idemstorm_run_notes", "idemstorm_0123456789abcdef", living.Name(), used, others} {
+	for _, name := range []string{"theirs", "idemstorm_run_notes", "idemstorm_0123456789abcdef", living.name, used, others} {
 		if !exists(t, admin, name) {
 			t.Errorf("%s was dropped", name)
 		}
@@ -81,7 +81,7 @@ func TestASchemaThatAKilledProgramHasLeftIsSwept(t *testing.T) {
 	killed := abandon(t, admin, given)
 	dropped, err := Sweep(t.Context(), given)
 	check(t, err)
-	if !slices.Equal(dropped, []string{killed}) || exists(t, admin, killed) || !exists(t, admin, living.Name()) {
+	if !slices.Equal(dropped, []string{killed}) || exists(t, admin, killed) || !exists(t, admin, living.name) {
 		t.Errorf("dropped %v, want %v", dropped, killed)
 	}
 	if !exists(t, admin, "idemstorm_run_0123456789abcdef") {

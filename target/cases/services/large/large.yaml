@@ -1,4 +1,4 @@
-version: 2
+version: 6
 name: large
 start:
   command: [node, server.js]   # npm ci

@@ -1,5 +1,5 @@
 # Directus. A client chooses the id of a new dashboard, and sends it twice. Its panels, activities and revisions must exist once.
-version: 2
+version: 6
 name: directus
 start:
   command: [node, node_modules/@directus/api/dist/cli/run.js, start]   # the program directus also looks for updates

@@ -1,5 +1,5 @@
 # Parse Server with its option idempotencyOptions. It refuses a request whose X-Parse-Request-Id it has seen.
-version: 3
+version: 6
 start: {command: [node_modules/.bin/parse-server, config.json], port: 1337, downloads: false}
 stores: {"localhost:27017": mongodb}
 key: {header: X-Parse-Request-Id}

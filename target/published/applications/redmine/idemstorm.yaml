@@ -1,5 +1,5 @@
 # Debian's Redmine. A user saves a change of an issue twice; lock_version must let only one of the two through.
-version: 2
+version: 6
 name: redmine
 start:
   command: [ruby, ./serve.rb]

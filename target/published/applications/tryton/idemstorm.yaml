@@ -1,5 +1,5 @@
 # Debian's Tryton. A unique index on the code of a party refuses a second one.
-version: 3
+version: 6
 start: {command: [trytond, -c, trytond.conf, -d, erp], port: 8000, downloads: false, env: {TRYTONPASSFILE: password}}
 schema: {command: [trytond-admin, -c, trytond.conf, -d, erp, -u, party, --activate-dependencies, --email, admin@example.com]}
 auth: {Authorization: Basic YWRtaW46ZXhhbXBsZS1hZG1pbi1wYXNzd29yZA==}

@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [node, on_kafka_in_place.js]}
 schema: {file: ../schema.sql}
 stores: {KAFKA_BROKERS: kafka}

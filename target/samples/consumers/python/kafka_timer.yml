@@ -1,4 +1,4 @@
-version: 5
+version: 6
 start: {command: [/usr/bin/python3, on_kafka_timer.py]}
 schema: {file: ../schema.sql}
 stores: {KAFKA_BROKERS: kafka}

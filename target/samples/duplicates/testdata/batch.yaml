@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [node, batch.js], replicas: 1}
 schema:
   sql: |

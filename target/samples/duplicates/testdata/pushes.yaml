@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [node, pushes.js]}
 stores: {BROKER: {command: [node, pushes.js, "{{port}}"]}}
 request: {path: /orders, body: {item: book}}

@@ -1,4 +1,4 @@
-version: 3
+version: 6
 start: {command: [node, relay.js], replicas: 1}
 schema:
   sql: CREATE TABLE orders (key text PRIMARY KEY, status text NOT NULL DEFAULT 'open', retry_at timestamptz)

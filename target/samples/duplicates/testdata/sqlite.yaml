@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [python3, sqlite.py]}
 stores: {DATABASE: sqlite}
 request: {path: /orders, body: {item: book}}

@@ -1,4 +1,4 @@
-version: 4
+version: 6
 name: payments
 start: {command: [python3, manage.py, runserver, --noreload, '{{port}}']}
 schema: {command: [python3, manage.py, migrate]}

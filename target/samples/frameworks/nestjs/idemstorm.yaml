@@ -1,4 +1,4 @@
-version: 4
+version: 6
 name: payments
 start: {command: [node, dist/main.js]}
 schema: {file: schema.sql}

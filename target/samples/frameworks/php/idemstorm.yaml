@@ -1,4 +1,4 @@
-version: 4
+version: 6
 name: payments
 start: {command: [php, -S, '127.0.0.1:{{port}}', index.php]}
 schema: {file: schema.sql}

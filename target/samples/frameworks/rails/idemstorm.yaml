@@ -1,4 +1,4 @@
-version: 4
+version: 6
 name: payments
 start: {command: [bin/rails, server]}
 schema: {command: [bin/rails, 'db:migrate']}

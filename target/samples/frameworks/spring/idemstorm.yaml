@@ -1,4 +1,4 @@
-version: 4
+version: 6
 name: payments
 start:
   command: [java, -jar, payments.jar]

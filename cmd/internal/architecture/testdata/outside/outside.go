@@ -1,10 +1,11 @@
-// Package outside uses the Go names that the manual shows, as a service in another module does. Add to it, and change
+// This program uses the Go names that the manual shows, as a service in another module does. Add to it, and change
 // no line: users have written such lines too.
-package outside
+package main
 
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
@@ -16,6 +17,9 @@ import (
 	"github.com/idemstorm/idemstorm/target/claimtest"
 	"github.com/idemstorm/idemstorm/target/idempotency"
 )
+
+// The program is only compiled. It names each function, so that deadcode counts what users can reach.
+func main() { fmt.Println(Protect, Migrate, CheckStrategy, CheckService) }
 
 // Protect returns a handler that greets at most once for each key.
 func Protect(pool *pgxpool.Pool) (http.Handler, error) {

@@ -53,7 +53,7 @@ func take(t *testing.T, bed *testbed.Testbed) *checkpoint.Checkpoint {
 
 func TestALaterStoreBecomesEmptyUnlessItIsTheUsers(t *testing.T) {
 	ctx := t.Context()
-	bed, _ := prepare(t, t.TempDir(), "version: 2")
+	bed, _ := prepare(t, t.TempDir(), "version: 6")
 	c := take(t, bed)
 	late, err := bed.Attach(ctx, "late", redisstore.Driver)
 	check(t, err)
@@ -72,7 +72,7 @@ func TestALaterStoreBecomesEmptyUnlessItIsTheUsers(t *testing.T) {
 }
 
 func TestWithoutAViewOnlyTheDataDirIsRewound(t *testing.T) {
-	bed, run := prepare(t, t.TempDir(), "version: 2")
+	bed, run := prepare(t, t.TempDir(), "version: 6")
 	run(`echo 5 >$1/stock`)
 	c := take(t, bed)
 	run(`echo 4 >$1/stock; touch $1/new; echo mine >real`)

@@ -15,7 +15,7 @@ func TestFilesInTheViewAreRewound(t *testing.T) {
 	project, own := t.TempDir(), &fstest.MapFile{Data: []byte("mine\n")}
 	files := fstest.MapFS{"changed": own, "early": own, "gone": own, "inbox/a": own}
 	check(t, os.CopyFS(project, files))
-	bed, run := prepare(t, project, "version: 3")
+	bed, run := prepare(t, project, "version: 6")
 	run(`echo started >early; rm gone`)
 	c := take(t, bed)
 	log, err := os.OpenFile(bed.Guard().Locate(filepath.Join(project, "log")), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
@@ -36,7 +36,7 @@ func TestFilesInTheViewAreRewound(t *testing.T) {
 }
 
 func TestADatabaseInTheDataDirIsLeftToItsDriver(t *testing.T) {
-	bed, _ := prepare(t, t.TempDir(), "version: 2")
+	bed, _ := prepare(t, t.TempDir(), "version: 6")
 	c := take(t, bed)
 	db, err := sqlite3.Open(filepath.Join(bed.Folders()[0].Path, "shop.db"))
 	check(t, err)

@@ -1,4 +1,4 @@
-version: 2
+version: 6
 start: {command: [./ownqueue], env: {MISTAKE: none}}
 schema:
   sql: |

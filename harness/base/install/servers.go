@@ -1,6 +1,6 @@
 package install
 
-// Released packages start these servers too, and cannot import their drivers. Each other driver describes its own.
+// The packages below store/server start these servers too, and cannot import their drivers. Each other driver describes its own.
 var (
 	PostgreSQL = Server{
 		Title: "PostgreSQL", Programs: []string{"postgres"}, Conda: "postgresql=17", Brew: "postgresql@17",

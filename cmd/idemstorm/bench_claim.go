@@ -86,6 +86,7 @@ func addServiceFlags(cmd *cobra.Command, f *benchmark.ServiceOptions) {
 	flags.Float64Var(&o.Rate, "rate", 0, "with --target: requests per second while latency is measured (default: less than half of what the service can do, at most 200)")
 	flags.DurationVar(&o.P99, "p99", 0, "with --target: find the highest rate whose p99 is within this (default: about ten times the median)")
 	addOwnHostsFlag(cmd, &f.Selection)
+	addUnguardedFlag(cmd)
 	flags.Float64Var(&f.Rate, "max-rate", remoteRate, "maximum requests per second to a target on another host")
 	flags.Int64Var(&f.Total, "max-total", remoteTotal, "maximum requests to a target on another host")
 }

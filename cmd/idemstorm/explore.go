@@ -94,6 +94,7 @@ a check could not finish.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.Target, "target", "", "target file of the server to explore, see idemstorm help target-file (default: idemstorm.yaml, else the bundled server)")
+	addUnguardedFlag(cmd)
 	flags.BoolVar(&f.Bundled, "bundled", false, "explore the bundled order server, even if there is a target file")
 	flags.StringVar(&f.Setup.Variant, "variant", "", "explore this broken variant of the bundled server (default: the correct server)")
 	flags.StringVar(&f.Setup.Strategy, "strategy", "", "how the bundled server reserves a key (default: the first): "+strings.Join(contract.StrategyNames(), ", "))

@@ -22,10 +22,15 @@ func addTargetFlags(cmd *cobra.Command, t *targetfile.Selection) {
 	flags := cmd.Flags()
 	flags.StringVar(&t.File, "target", "", "target file of the server under test, see idemstorm help target-file (default: idemstorm.yaml, else the bundled order server)")
 	addOwnHostsFlag(cmd, t)
+	addUnguardedFlag(cmd)
 	flags.Float64Var(&t.Rate, "max-rate", remoteRate, "maximum requests per second to a target on another host")
 	flags.Int64Var(&t.Total, "max-total", remoteTotal, "maximum requests in each scenario to a target on another host")
 }
 
 func addOwnHostsFlag(cmd *cobra.Command, t *targetfile.Selection) {
 	cmd.Flags().StringArrayVar(&t.Owned, "i-own-this-target", nil, "confirm that you own this host of the target file and allow load on it (default: only this machine is allowed)")
+}
+
+func addUnguardedFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&targetfile.Unguarded, "unguarded", false, "agree once to run the service where nothing protects your stores or files, as on macOS")
 }

@@ -35,6 +35,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	addOwnHostsFlag(cmd, &f.Selection)
+	addUnguardedFlag(cmd)
 	cmd.Flags().StringVar(&f.BinDir, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	cmd.Flags().BoolVar(&f.Locks, "lock-lifetime", false, "also measure lock_lifetime: how long a key stays locked after its request has stopped (takes up to 70 s)")
 	cmd.Flags().BoolVar(&f.Write, "write", false, "add the proposed declarations and the stores that were found to the file; its comments stay")

@@ -150,7 +150,7 @@ func addCurlFlags(cmd *cobra.Command, f *draft.Options) {
 	flags.StringVar(&f.MySQL, "mysql", "", "with --curl: variable for the URL of a throwaway MySQL or MariaDB (default: the address that the service dials)")
 	flags.StringSliceVar(&f.Allow, "allow", nil, "with --curl: host:port, host or variable that the service may reach (default: none)")
 	flags.BoolVar(&f.Sealed, "sealed", true, "with --curl: run the service in a network of its own, in which the test answers")
-	flags.BoolVar(&f.Unguarded, "unguarded", false, "agree to a first test where nothing can refuse a connection to your stores, as on macOS")
+	addUnguardedFlag(cmd)
 	flags.BoolVar(&f.Downloads, "downloads", true, "let the service get packages and public files until it is ready")
 	flags.StringVar(&f.Save, "save", "idemstorm.yaml", "with --curl: name of the target file to create")
 }

@@ -56,6 +56,7 @@ Exit codes: 0 ended by a signal; 2 a mistake in the command, or another version 
 			return exitcode.With(verdict.ExitUnreachable, err)
 		},
 	}
+	addUnguardedFlag(cmd)
 	cmd.Flags().StringVar(&named.File, "target", "", "target file of the server to explore, see idemstorm help target-file (default: idemstorm.yaml, else the bundled server)")
 	cmd.Flags().StringVar(&queueURL, "queue", "", "PostgreSQL URL of the queue, the same as for explore --queue or run --queue")
 	if err := cmd.MarkFlagRequired("queue"); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
@@ -26,7 +25,7 @@ func ReplaySchedule(t testing.TB, file string) {
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
-	described, err := target.Load(search.TargetOf(saved, file))
+	described, err := loadTarget(search.TargetOf(saved, file))
 	if err != nil {
 		t.Fatalf("idemtest: %s: %v", file, err)
 	}

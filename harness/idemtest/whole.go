@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/terminal"
@@ -22,7 +23,7 @@ import (
 // only names the stages to run, such as "explore"; default all.
 func Test(t testing.TB, file string, only ...string) {
 	t.Helper()
-	described, err := target.Load(file)
+	described, err := loadTarget(file)
 	if err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
@@ -57,4 +58,16 @@ func Test(t testing.TB, file string, only ...string) {
 	default:
 		t.Logf("idemtest:\n%s", &shown)
 	}
+}
+
+// loadTarget refuses a service that could change the user's files, unless the user has agreed to that.
+func loadTarget(file string) (target.Target, error) {
+	t, err := target.Load(file)
+	if err != nil || unnamed.HasAgreed(file) {
+		return t, err
+	}
+	if why := unnamed.WhyFilesAtRisk(t); why != "" {
+		return t, fmt.Errorf("the service can change your files, because %s. To agree, run once: idemstorm target check %s --unguarded", why, file)
+	}
+	return t, nil
 }

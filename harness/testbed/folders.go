@@ -79,11 +79,11 @@ func (b *Testbed) Folders() (folders []capture.Folder) {
 		return folders
 	}
 	output, _ := filepath.Abs(b.options.Dir)
-	lines, _ := filepath.Abs(t.LinesPath())
+	lines, _ := filepath.Abs(InCopy(b, t.LinesPath()))
 	if output == b.workDir.path {
 		return folders
 	}
-	return append(folders, capture.Folder{Path: b.workDir.path, Without: []string{output, lines}})
+	return append(folders, capture.Folder{Path: InCopy(b, b.workDir.path), Without: []string{output, lines}})
 }
 
 // viewedFolders have what the service has written in its view, except for temporary files and what is read elsewhere.
@@ -121,7 +121,7 @@ func (b *Testbed) folderOf(v *view.View, a view.Area) capture.Folder {
 
 // fileName names a path without links for people: from the working directory if it is near, and from ~ if it can.
 func (b *Testbed) fileName(path string) string {
-	dir := view.Resolved(b.workDir.path)
+	dir := view.Resolved(InCopy(b, b.workDir.path))
 	if name, err := filepath.Rel(dir, path); err == nil && (view.Within(path, view.Repository(dir)) || !strings.HasPrefix(name, "..")) {
 		return name
 	}

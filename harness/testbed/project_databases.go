@@ -132,17 +132,18 @@ func (p *projectDatabases) close() error {
 
 // searchForDatabases covers the working directory, and the files that the target file names.
 func (b *Testbed) searchForDatabases() *capture.Search {
-	roots := map[string]string{".": b.workDir.path}
+	dir := InCopy(b, b.workDir.path)
+	roots := map[string]string{".": dir}
 	for _, name := range b.served().DatabaseFiles() {
 		if roots[filepath.Clean(name)] = name; !filepath.IsAbs(name) {
-			roots[filepath.Clean(name)] = filepath.Join(b.workDir.path, name)
+			roots[filepath.Clean(name)] = filepath.Join(dir, name)
 		}
 	}
 	var allowed []string
 	for _, path := range unnamed.AllowedFiles(b.workDir.path, b.served().Allow) {
 		allowed = append(allowed, view.Resolved(path))
 	}
-	top := view.Resolved(b.workDir.path)
+	top := view.Resolved(dir)
 	allowed = slices.DeleteFunc(allowed, func(path string) bool { return path == top }) // that only declines the view
 	return &capture.Search{
 		Roots: roots, Most: mostEntries,

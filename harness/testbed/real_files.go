@@ -15,12 +15,9 @@ import (
 // listRealFiles notes the state of the repository, so that Close can name what a service without a view has changed.
 func (b *Testbed) listRealFiles(ctx context.Context) {
 	t := b.Target
-	if t.WantsSeal() {
-		warnAtOnce(ctx, "the service can change your files, because "+unnamed.WhyNoView(t))
-	}
 	top := view.Repository(view.Resolved(b.workDir.path))
 	folder := capture.Folder{
-		Path: top, Name: func(name string) string { return b.fileName(filepath.Join(top, name)) },
+		Path: top, Name: func(name string) string { return b.fileName(InCopy(b, filepath.Join(top, name))) },
 		Without: []string{view.Results(ctx), view.Resolved(b.options.Dir), view.Resolved(t.File()), ClicksDir(view.Resolved(t.File()))},
 		Skips:   isOwnFolder,
 	}

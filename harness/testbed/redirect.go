@@ -106,9 +106,8 @@ func (r *redirection) answer(d *seal.Dial) {
 }
 
 // unwatched starts commands on the network of this machine, without a watch.
-func (b *Testbed) unwatched() (c launch.Command) {
-	if b.guests.redirection != nil {
-		c.Redirector = b.guests.redirection
-	}
+func (b *Testbed) unwatched() launch.Command {
+	c, _ := b.addresses.Launcher.(launch.Command) // a service that runs already has another launcher
+	c.Watch = nil
 	return c
 }

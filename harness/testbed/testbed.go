@@ -111,6 +111,7 @@ type Testbed struct {
 	base             *view.Base      // of the view; may be nil
 	own              ownViews
 	viewed           viewedDatabases
+	releaseCopy      func() error          // see runInCopy; may be nil
 	nameChangedFiles func(context.Context) // see listRealFiles; may be nil
 	databases        projectDatabases
 	statements       statements
@@ -454,6 +455,9 @@ func (b *Testbed) Close(ctx context.Context) error {
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()
 	errs = append(errs, b.own.close(), b.view.Close(), b.databases.close(), b.preloads.Close(), b.stacks.Close())
+	if b.releaseCopy != nil {
+		errs = append(errs, b.releaseCopy())
+	}
 	if b.nameChangedFiles != nil {
 		b.nameChangedFiles(ctx)
 	}

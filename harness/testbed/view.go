@@ -17,8 +17,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
 
-// protectFiles gives a sealed service a copy-on-write view of the user's files. Where the machine has none, or the
-// user declines it, it protects their databases, and notes the state of the other files.
+// protectFiles gives a sealed service a copy-on-write view of the user's files. Without namespaces, the
+// service runs in a copy of its project. Where that is not enough, or the user declines it, it notes the state of the
+// real files.
 func (b *Testbed) protectFiles(ctx context.Context) (err error) {
 	t := b.Target
 	if b.guard == nil {
@@ -30,10 +31,17 @@ func (b *Testbed) protectFiles(ctx context.Context) (err error) {
 			return b.guard.Misfit("Your files cannot be protected, because " + why + ". Test a copy in a folder on a local disk. " + view.Decline)
 		}
 		if field := unnamed.FoundCommand(t); field != "" {
-			return b.guard.Misfit(fmt.Sprintf("%s was only found in your project, and would run on your real files here, "+
-				"because %s. If it may change them, remove its found: true", field, why))
+			return b.guard.Misfit(fmt.Sprintf("%s was only found in your project, and nothing can fully contain it here, "+
+				"because %s. If it may run, remove its found: true", field, why))
 		}
-		b.listRealFiles(ctx)
+		if unnamed.RunsInCopy(t) {
+			if err := b.runInCopy(ctx, allowed); err != nil {
+				return err
+			}
+		}
+		if unnamed.WhyFilesChange(t) != "" {
+			b.listRealFiles(ctx)
+		}
 		return b.protectDatabases(ctx)
 	}
 	var through []string

@@ -229,3 +229,13 @@ func WriteReplay(w io.Writer, again *schedule.Schedule, changed string, around *
 	}
 	return WriteSchedule(w, around.Schedule)
 }
+
+// WriteOrders prints the result of a search, with its counterexample.
+func WriteOrders(w io.Writer, result schedule.Result) error {
+	if err := WriteExploration(w, result); err != nil || result.Schedule == nil {
+		return err
+	}
+	fmt.Fprintln(w)
+	return WriteSchedule(w, result.Schedule)
+}
+

@@ -32,7 +32,7 @@ var mayBranchOnKinds = map[string][]string{
 		"harness/testbed/service_role.go", "harness/probe/exploration/crashes/options.go:NeedsOwnPostgres",
 		"harness/probe/exploration/crashes/crashes.go:run",
 		"harness/probe/exploration/rig/open.go:testbedOptions", "harness/probe/run/lease.go:CanShare",
-		"harness/trials/explore.go", "cmd/internal/trials/search.go",
+		"harness/trials/explore.go", "harness/trials/search.go",
 	},
 	"the faults of one server, and the released words redis and postgres by which scenarios and runs name them": {
 		"harness/testbed/fault/postgres", "harness/testbed/fault/running_postgres.go",
@@ -41,14 +41,13 @@ var mayBranchOnKinds = map[string][]string{
 		"harness/testbed/fault/path.go", "harness/testbed/fault/spec.go",
 		"harness/probe/run/traffic.go:beginTraffic", "scenarios/durability.go",
 	},
-	"explore.Judge, explore.Observer and harness.Environment are released for PostgreSQL; other stores go the general way": {
+	"explore.Judge, postgres.Observer and run.Environment read PostgreSQL themselves; other stores go the general way": {
 		"harness/probe/exploration/rig/open_judge.go:openJudge",
 		"harness/probe/preflight/predict.go:predictExploration",
 		"harness/probe/run/evidence.go:readBefore",
 	},
-	"released names, and the rules for saved files, which lie below the drivers": {
-		"harness/engine/explore/released.go", "harness/testbed/fault/released.go",
-		"harness/testbed/released.go", "harness/facts/history/upgrade.go",
+	"the rules for saved files, which lie below the drivers": {
+		"harness/facts/history/upgrade.go",
 		"harness/judge/effect/change.go:HoldsKeys",
 		"harness/judge/effect/naming.go:pattern",
 	},

@@ -32,7 +32,7 @@ type Options struct {
 	Schema, Migrate, Seed, Key, Save, Redis, MySQL string
 	Warned                                         bool // see agree
 	Surveyed                                       bool // what was found in the project has been printed
-	Sealed, Downloads, Unguarded                   bool
+	Sealed, Downloads                              bool
 	Drafted                                        bool // the target file is from these flags alone, and has never worked
 	Given                                          func(flag string) bool
 }

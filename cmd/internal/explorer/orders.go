@@ -24,14 +24,6 @@ import (
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
-// WriteOrders prints the result of a search, with its counterexample.
-func WriteOrders(w io.Writer, result schedule.Result) error {
-	if err := terminal.WriteExploration(w, result); err != nil || result.Schedule == nil {
-		return err
-	}
-	fmt.Fprintln(w)
-	return terminal.WriteSchedule(w, result.Schedule)
-}
 
 // lastSchedule is how long after --time the schedule under way may still take.
 const lastSchedule = 8 * time.Second
@@ -123,7 +115,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 		_, err := fmt.Fprintln(w, result.Sentence())
 		return code, errors.Join(saved, err)
 	}
-	if err := WriteOrders(w, result); err != nil {
+	if err := terminal.WriteOrders(w, result); err != nil {
 		return code, errors.Join(saved, err)
 	}
 	if f.Export != "" && result.Schedule != nil {

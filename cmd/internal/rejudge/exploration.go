@@ -62,7 +62,7 @@ func judgeExploration(dir string, data []byte) (savedResult, error) {
 			return all
 		}, terminal.WritePairs, reports.SavePairsHTML)
 	case kind.Outcomes != nil:
-		return loadResult(dir, data, facts.Orders, explorer.WriteOrders, reports.SaveExplorationHTML)
+		return loadResult(dir, data, facts.Orders, terminal.WriteOrders, reports.SaveExplorationHTML)
 	}
 	return savedResult{}, errors.New("it has no outcomes")
 }

@@ -84,7 +84,7 @@ func OrderServer() (target.Target, error) {
 	return target.Embedded("orders", orderserver.TargetFile)
 }
 
-// Load reads the target file, and rejects hosts without --i-own-this-target.
+// Load reads the target file, and rejects hosts without --i-own-this-target, and unprotected files without --unguarded.
 func (t *Selection) Load() (err error) {
 	if t.File == "" {
 		t.Target, err = OrderServer()
@@ -119,7 +119,10 @@ func (t *Selection) Load() (err error) {
 		console.Warn(v.Warning())
 	}
 	console.LoadedTarget.Store(new(t.Target))
-	return t.Target.CheckOwnHosts(t.Owned)
+	if err := t.Target.CheckOwnHosts(t.Owned); err != nil {
+		return err
+	}
+	return t.protectFiles()
 }
 
 // OpenPostgres connects to the PostgreSQL server for the runs, or starts one. A service that is already running has its own.

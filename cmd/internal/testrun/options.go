@@ -43,7 +43,7 @@ func (f *Options) Prepare(ctx context.Context, stdout io.Writer) error {
 	if !f.Target.MayDownload() && !f.Target.WantsSeal() {
 		console.Warn("sealed is false, so nothing stops the downloads of the service")
 	}
-	return f.Curl.AgreeToFile(ctx, stdout, f.File, f.Target)
+	return draft.AgreeToFile(ctx, stdout, f.File, f.Target)
 }
 
 // loadLocal loads the target file with --downloads, and refuses one for another machine.

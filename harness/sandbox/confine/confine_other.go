@@ -11,3 +11,6 @@ func Connections() bool { return false }
 func Files() bool { return false }
 
 func start(cmd *exec.Cmd, _ []string) error { return cmd.Start() }
+
+// LimitWrites does nothing, since only Linux has Landlock.
+func LimitWrites([]string) error { return nil }

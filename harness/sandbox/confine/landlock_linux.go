@@ -36,9 +36,9 @@ var handled = sync.OnceValue(func() uint64 {
 // Files says whether this system keeps confined programs from writing outside their folders.
 func Files() bool { return handled() != 0 }
 
-// limitWrites lets this thread, and what it starts, write only below some folders. The libraries for Landlock limit all
+// LimitWrites lets this thread, and what it starts, write only below some folders. The libraries for Landlock limit all
 // threads of a program.
-func limitWrites(folders []string) error {
+func LimitWrites(folders []string) error {
 	if !Files() || slices.Contains(folders, Anywhere) {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/base/process"
+	"github.com/idemstorm/idemstorm/harness/sandbox/confine"
 	"github.com/idemstorm/idemstorm/harness/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/sandbox/shortcut"
@@ -21,6 +22,8 @@ type Command struct {
 	Redirector Redirector      // may be nil
 	Watch      *netwatch.Watch // sees their connections; may be nil
 	View       *view.View      // has their files; may be nil
+	Copy       *view.Copy      // has their files where there is no view; may be nil
+	Writable   func() []string // with Copy: further paths to which they may write
 }
 
 // Prepare implements Launcher.
@@ -41,7 +44,15 @@ func (l Command) start(cmd *exec.Cmd) error {
 	if err := l.View.Enter(cmd); err != nil {
 		return err
 	}
-	return l.Watch.Start(cmd)
+	l.Copy.Enter(cmd)
+	return l.Watch.Start(cmd, l.limitWrites)
+}
+
+func (l Command) limitWrites() error {
+	if l.Copy == nil {
+		return nil
+	}
+	return confine.LimitWrites(l.Copy.Writable(l.Writable()...))
 }
 
 // ErrFixedPort ends the error of a server that is not sealed, and ignores the port that it is told.

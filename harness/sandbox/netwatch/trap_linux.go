@@ -7,10 +7,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"sync"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/base/process"
 )
 
 // traps are the goroutines that answer the filters of a watch.
@@ -55,41 +56,33 @@ func (t *traps) close() {
 	t.closed = true
 }
 
-func (w *Watch) startTrapped(cmd *exec.Cmd) error {
-	return w.StartAnswering(cmd, w.answer)
+func (w *Watch) startTrapped(cmd *exec.Cmd, limit func() error) error {
+	return w.startFiltered(cmd, limit, w.answer, nil)
 }
 
 // StartAnswering starts a command from a thread that has the filter, so that the command inherits it. answer gets one
 // call after the other, and must not wait; it may answer later.
 func (w *Watch) StartAnswering(cmd *exec.Cmd, answer func(*Call), more ...Held) error {
+	return w.startFiltered(cmd, noLimit, answer, more)
+}
+
+func (w *Watch) startFiltered(cmd *exec.Cmd, limit func() error, answer func(*Call), more []Held) error {
 	if os.Getenv(offVariable) != "" {
 		return ErrTurnedOff
 	}
 	if os.Geteuid() != 0 && GainsPrivileges(cmd.Path) {
 		return untrapped(filepath.Base(cmd.Path) + " needs privileges")
 	}
-	started := make(chan error)
-	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
+	return process.StartLimited(cmd, func() error {
 		fd, err := installFilter(more...)
 		if err != nil {
-			started <- untrapped(fmt.Sprintf("this system allows no seccomp filter (%v)", err))
-			return
+			return untrapped(fmt.Sprintf("this system allows no seccomp filter (%v)", err))
 		}
-		if err = w.traps.serve(fd, answer); err == nil {
-			err = cmd.Start()
+		if err := w.traps.serve(fd, answer); err != nil {
+			return err
 		}
-		if err != nil {
-			started <- err
-			return
-		}
-		pid := cmd.Process.Pid
-		started <- nil
-		// The end of this thread would send the child its Pdeathsig. WNOWAIT leaves the exit status to cmd.Wait.
-		for unix.Waitid(unix.P_PID, pid, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
-		}
-	}()
-	return <-started
+		return limit()
+	})
 }
 
 // allow notes a call, and reports whether it may go on.
@@ -133,3 +126,5 @@ var canRefuse = sync.OnceValue(func() bool {
 	cmd := exec.Command("/bin/sh", "-c", ":")
 	return w.StartAnswering(cmd, (*Call).Continue) == nil && cmd.Wait() == nil
 })
+
+func noLimit() error { return nil }

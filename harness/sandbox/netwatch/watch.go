@@ -17,6 +17,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/base/process"
 )
 
 // Peer is an address that the service has connected to, or has tried to.
@@ -84,14 +86,15 @@ func New(decide func(Peer) Decision) *Watch {
 }
 
 // Start is cmd.Start for a command that leads a process group.
-func (w *Watch) Start(cmd *exec.Cmd) error {
+// limit runs first on the thread that starts it; see process.StartLimited.
+func (w *Watch) Start(cmd *exec.Cmd, limit func() error) error {
 	if w == nil {
-		return cmd.Start()
+		return process.StartLimited(cmd, limit)
 	}
-	err := w.startTrapped(cmd)
+	err := w.startTrapped(cmd, limit)
 	if why := untrapped(""); errors.As(err, &why) {
 		w.noteBlind(string(why))
-		err = cmd.Start()
+		err = process.StartLimited(cmd, limit)
 	}
 	if err == nil {
 		w.mu.Lock()

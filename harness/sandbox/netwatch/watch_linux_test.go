@@ -65,7 +65,7 @@ func startPuppet(t *testing.T, refuse bool) (*Watch, func(words ...string) strin
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	in, _ := cmd.StdinPipe()
 	out, _ := cmd.StdoutPipe()
-	if err := w.Start(cmd); err != nil {
+	if err := w.Start(cmd, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _, _ = in.Close(), cmd.Wait() })

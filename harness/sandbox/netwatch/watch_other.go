@@ -21,7 +21,7 @@ type traps struct{}
 
 func (*traps) close() {}
 
-func (*Watch) startTrapped(*exec.Cmd) error {
+func (*Watch) startTrapped(*exec.Cmd, func() error) error {
 	if _, err := exec.LookPath("lsof"); err != nil {
 		return untrapped("lsof is not installed")
 	}

@@ -17,6 +17,7 @@ type Base struct {
 	mu      sync.Mutex
 	folder  *tempdir.Folder // has one folder for each version: a view that is mounted needs its own to stay as it is
 	version int
+	copy    *Copy
 }
 
 // newest is the folder of the last version; "" for none.
@@ -38,6 +39,21 @@ func (b *Base) path(version int) string {
 
 // FirstStart is true for the first caller, whose view is to be kept when its service is ready.
 func (b *Base) FirstStart() bool { return b != nil && !b.started.Swap(true) }
+
+// Copy returns the one copy in which all testbeds of a service run, and makes it for the first caller. A nil Base makes
+// one for each caller. The caller must call release.
+func (b *Base) Copy(o CopyOptions) (c *Copy, release func() error, err error) {
+	if b == nil {
+		c, err = NewCopy(o)
+		return c, c.Remove, err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.copy == nil {
+		b.copy, err = NewCopy(o)
+	}
+	return b.copy, func() error { return nil }, err
+}
 
 func (b *Base) remove() error {
 	b.mu.Lock()

@@ -13,7 +13,7 @@ func WithBases(ctx context.Context) (_ context.Context, remove func() error) {
 	var bases sync.Map
 	return context.WithValue(ctx, basesKey{}, &bases), func() (err error) {
 		for _, b := range bases.Range {
-			err = errors.Join(err, b.(*Base).remove())
+			err = errors.Join(err, b.(*Base).remove(), b.(*Base).copy.Remove())
 		}
 		return err
 	}

@@ -22,9 +22,8 @@ var mayNameKinds = []string{
 	"harness/target/", "harness/testbed/fields.go",
 	// The fields database and start.database_env, and the PostgreSQL server that testbeds share for them.
 	"harness/testbed/database.go", "harness/testbed/lazy.go",
-	// Released names.
-	"harness/wire/", "harness/engine/explore/released.go", "harness/testbed/fault/released.go",
-	"harness/testbed/fault/fault.go", "harness/testbed/released.go",
+	// The paths of calls, and the statements that the check lists.
+	"harness/testbed/fault/durable.go", "harness/probe/exploration/rig/gates.go", "harness/probe/exploration/rig/memory.go", "harness/probe/preflight/predict.go",
 }
 
 // generalCode matches the packages that the line of their whole layer does not cover.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/sandbox/confine"
 	"github.com/idemstorm/idemstorm/harness/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -23,6 +24,39 @@ func WhyNoView(t target.Target) string {
 		return notSealed
 	}
 	return whyNoViewOf(t.WorkDir(), t.Allow)
+}
+
+// RunsInCopy reports whether a service that cannot have the seal that it asks for runs in a copy of its project.
+func RunsInCopy(t target.Target) bool {
+	return isClosed(t) && whyUnsealedAnywhere(t) == "" && seal.Available() != nil && !declinesView(t)
+}
+
+// declinesView reports whether allow names the working directory, as allow: [.] does.
+func declinesView(t target.Target) bool {
+	holdsDir := func(path string) bool { return view.Within(view.Resolved(t.WorkDir()), view.Resolved(path)) }
+	return slices.ContainsFunc(AllowedFiles(t.WorkDir(), t.Allow), holdsDir)
+}
+
+// WhyFilesChange says why a service can change the user's files; "" if a view or Landlock prevents that.
+func WhyFilesChange(t target.Target) string {
+	switch {
+	case RunsInCopy(t) && confine.Files():
+		return ""
+	case RunsInCopy(t):
+		return "this system has neither namespaces nor Landlock. The service runs in a copy of your project, but can write outside it"
+	case t.WantsSeal() && outsider(t) != "":
+		return outsider(t) + " starts its programs outside the test"
+	}
+	return WhyNoView(t)
+}
+
+// WhyFilesAtRisk is WhyFilesChange, unless the target file accepts that with sealed: false or allow: [.]. Such a
+// service must not start before the user has agreed.
+func WhyFilesAtRisk(t target.Target) string {
+	if !t.WantsSeal() || t.Running() || t.PathArgument() == "" || declinesView(t) {
+		return ""
+	}
+	return WhyFilesChange(t)
 }
 
 func whyNoViewOf(dir string, allow []string) string {
@@ -105,7 +139,7 @@ func (g *Guard) Locate(path string) string {
 	if g == nil {
 		return path
 	}
-	return g.View.Locate(path)
+	return g.View.Locate(g.Copy.Locate(path))
 }
 
 // notes are lines that the testbeds of a test gather for its Network, each once.

@@ -27,6 +27,7 @@ type Connection struct {
 // Guard belongs to one testbed. A nil guard sees nothing.
 type Guard struct {
 	View *view.View // of the files; may be nil, and must be set before a process starts
+	Copy *view.Copy // takes its place where there are no namespaces; may be nil
 
 	watch      *netwatch.Watch
 	target     target.Target

@@ -31,7 +31,7 @@ func Network(t target.Target) verdict.Network {
 		n.Guarded = isClosed(t) && netwatch.CanRefuse()
 	}
 	if t.WantsSeal() {
-		n.NoView = WhyNoView(t)
+		n.NoView = WhyFilesChange(t)
 		n.View = n.NoView == ""
 	}
 	return n
@@ -95,6 +95,9 @@ func isOutsider(command []string) bool {
 var outsiderFailed = regexp.MustCompile(
 	`(?i)\b(sudo|doas): |(docker|podman|containerd)\.sock|docker daemon|newuidmap|snap-confine|snapd\.socket`)
 
+// deniedWrite matches the error with which Landlock refuses a write.
+var deniedWrite = regexp.MustCompile(`(?i)\bEACCES\b|permission denied`)
+
 // Explain adds to a failure of the service what the network may have to do with it.
 func (g *Guard) Explain(failure error) error {
 	if g == nil || !g.closed || failure == nil || errors.Is(failure, context.Canceled) {
@@ -106,6 +109,9 @@ func (g *Guard) Explain(failure error) error {
 	case dialled || outsiderFailed.MatchString(failure.Error()):
 		return fmt.Errorf("%w; sudo, docker, podman and snaps do not work in the sealed network: start the service "+
 			"without them, or write sealed: false (--sealed=false) and set IDEMSTORM_NO_SECCOMP=1", failure)
+	case g.Copy != nil && deniedWrite.MatchString(failure.Error()):
+		return fmt.Errorf("%w. Without namespaces, the service may write only to a copy of your project and to TMPDIR. "+
+			"If it may change another file or folder, write its path under allow (--allow)", failure)
 	case len(refused) > 0:
 		failure = fmt.Errorf("%w; %s", failure, g.nameRefused(refused))
 		download := slices.ContainsFunc(refused, func(c Connection) bool { return g.mayDownloadIfAsked(c.Identity) })

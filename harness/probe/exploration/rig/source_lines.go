@@ -11,7 +11,8 @@ import (
 // offerSourceLines tells the stage how to read the stacks of the service.
 func (x *system) offerSourceLines() {
 	if preloads := testbed.Stacks(x.Bed); preloads != nil {
-		project := stacks.NewProject(x.Bed.Target.WorkDir(), filepath.Dir(x.Bed.Target.File()))
+		t := x.Bed.Target
+		project := stacks.NewProject(testbed.InCopy(x.Bed, t.WorkDir()), testbed.InCopy(x.Bed, filepath.Dir(t.File())))
 		explore.FindSourceLines(x.Stage, explore.SourceLines{
 			Preloads: preloads, Project: project, Groups: x.processGroups, Announce: x.tellBeforeLines,
 		})

@@ -43,24 +43,21 @@ func TestReleasedSchedulesStillShowTheirRace(t *testing.T) {
 		if hasVersion2(dir) {
 			file = "orders-2.yaml"
 		}
-		out, exit := besideReleased(t, dir, "explore", "--target", file, "--json", "--replay", saved)
+		out, exit := besideReleased(t, "explore", "--target", file, "--json", "--replay", saved)
 		if searched := strings.Contains(out, `"schedules"`); exit != verdict.ExitViolated || searched {
 			t.Errorf("exit code %d: %s", exit, out)
 		}
 	})
 }
 
-// besideReleased runs the program in a copy of the released files and their service, as it was for a release.
-func besideReleased(t *testing.T, release string, args ...string) (output string, exit int) {
+// besideReleased runs the program in a copy of the released files and their service.
+func besideReleased(t *testing.T, args ...string) (output string, exit int) {
 	t.Helper()
 	dir := t.TempDir()
 	if out, err := exec.Command("cp", "-R", released+"/.", "testdata/node/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if hasVersion2(release) {
-		return runIn(t, dir, nil, args...)
-	}
-	return runIn(t, dir, []string{"ONLY_MD5=1"}, args...) // its client knew no SCRAM
+	return runIn(t, dir, nil, args...)
 }
 
 // runIn runs the program in dir, with more variables, and returns all that it printed.

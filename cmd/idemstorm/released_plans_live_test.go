@@ -18,7 +18,7 @@ func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		saved := t.TempDir()
-		out, exit := besideReleased(t, dir, append(strings.Fields(before.Reproduce)[1:], "--out", saved)...)
+		out, exit := besideReleased(t, append(strings.Fields(before.Reproduce)[1:], "--out", saved)...)
 		now, err := verdict.Load(filepath.Join(saved, before.Scenario))
 		if err != nil || exit != verdict.ExitViolated || now.PlanDigest != before.PlanDigest {
 			t.Errorf("%s: exit code %d, %v: %s", before.Reproduce, exit, err, out)
@@ -28,7 +28,7 @@ func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
 
 func TestThePlanOfAnOlderPlannerIsRefused(t *testing.T) {
 	t.Parallel()
-	out, exit := besideReleased(t, "9764182", strings.Fields("run answers --seed 7 --target mended.yaml --plan ad30cfe62aaa")...)
+	out, exit := besideReleased(t, strings.Fields("run answers --seed 7 --target mended.yaml --plan ad30cfe62aaa")...)
 	if exit != verdict.ExitUsage || !strings.Contains(out, "the plan has changed since") {
 		t.Errorf("exit code %d: %s", exit, out)
 	}

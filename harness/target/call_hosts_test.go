@@ -30,7 +30,7 @@ calls:
 
 func TestAHostThatCannotBeAnsweredIsRefusedByItsField(t *testing.T) {
 	for text, want := range map[string]string{
-		"calls: {bank.example: {simulate: stripe}}":                                                 "calls.bank.example: only a sealed network",
+		"sealed: false\ncalls: {bank.example: {simulate: stripe}}":                                  "calls.bank.example: only a sealed network",
 		"sealed: true\ncalls: {'https://bank.example': {simulate: stripe}}":                         "without scheme and path",
 		"sealed: true\ncalls: {a.example: {simulate: stripe}, 'a.example:443': {simulate: stripe}}": "is the same host",
 		"ca_files: [absent.pem]": "ca_files[0]",

@@ -40,7 +40,6 @@ func TestAFileForDuplicatesWithoutKeysIsRefusedByItsField(t *testing.T) {
 		{"webhook: {sender: standard, secret: not base64}" + pay, "webhook.secret: it is not base64"},
 		{"webhook: {sender: hmac, secret: s}" + pay, "webhook.headers"},
 		{"webhook: {sender: stripe, secret: s}\nkey: {shared: true}" + pay, "an id of its own"},
-		{"key: {in: none}" + pay, "nothing tells one operation from the next"},
 		{"setup: [{request: {path: /}, save: {a: 'html input['}}]" + pay, "setup[0].save.a"},
 		{"mail: {env: SMTP_URL}" + pay, "mail.may_be"},
 		{"mail: {port_env: SMTP_PORT, may_be: lost}" + pay, "mail.host_env"},
@@ -110,8 +109,5 @@ func TestAFormArrivesWithTheValuesAndCookiesOfItsPage(t *testing.T) {
 		if err == nil || !strings.HasPrefix(err.Error(), "setup[0].save.a: ") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", from, err)
 		}
-	}
-	if saved, err := parseShop(t, "setup: [{request: {path: /}}]\nrequest: {path: /}").ReadSetup(0, answer, page); len(saved) > 0 || err != nil {
-		t.Errorf("a file of an earlier release keeps %v, %v", saved, err)
 	}
 }

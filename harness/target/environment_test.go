@@ -61,11 +61,11 @@ func TestAMistakeWithAVariableNamesItAndNotItsValue(t *testing.T) {
 
 func TestAVersion1FileKeepsItsReferencesAndIsWarned(t *testing.T) {
 	t.Setenv("T_TOKEN", "secret")
-	got, err := loadWith(t, "", "abc", "${T_TOKEN}", "[node, server.js]", "[sh, -c, 'exec ./${T_TOKEN:-a}']")
+	got, err := loadWith(t, "version: 1", "abc", "${T_TOKEN}", "[node, server.js]", "[sh, -c, 'exec ./${T_TOKEN:-a}']")
 	if err != nil || got.Auth["Authorization"] != "Bearer ${T_TOKEN}" || got.Start.Command[2] != "exec ./${T_TOKEN:-a}" {
 		t.Fatal(got.Auth, got.Start.Command, err)
 	}
-	if w := got.Warnings(); len(w) != 1 || !strings.Contains(w[0], "t.yaml:15:23: auth.Authorization: ${T_TOKEN} is sent literally") {
+	if w := got.Warnings(); len(w) != 2 || !strings.Contains(w[0], "version: 1 is read as 6") || !strings.Contains(w[1], "t.yaml:15:23: auth.Authorization: ${T_TOKEN} is sent literally") {
 		t.Errorf("warnings: %q", w)
 	}
 }

@@ -14,7 +14,7 @@ func TestAMessageWithAMistakeIsRefusedByItsOwnField(t *testing.T) {
 		"message: {queue: q, body: {n: 1}}\nkey: {header: event-id}":    "",
 		`message: {body: {id: "{{key}}"}}`:                              "message.queue: missing",
 		`message: {queue: q, id: "{{key}}"}`:                            "message.body: missing",
-		`message: {queue: q, body: {n: 1}}`:                             "nothing tells one message from the next",
+		`message: {queue: q, body: {n: 1}}`:                             "",
 		`message: {queue: q, body: {id: "{{kee}}"}}`:                    "message.body: ",
 		"message: {queue: q, body: {n: 1}}\nkey: {in: query, name: id}": "a message has no query",
 		good + "\nrequest: {path: /orders}":                             "request: it is for HTTP",

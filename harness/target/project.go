@@ -65,7 +65,9 @@ func (t *Target) readProject() error {
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
 		if !t.Running() { // it has declined the seal
-			t.noteNotRun(project.Read(t.WorkDir(), project.Environ(t.Start.Command)))
+			read := project.Read(t.WorkDir(), project.Environ(t.Start.Command))
+			t.noteNotRun(read)
+			t.unusedSources = read.Sources
 		}
 		return nil
 	}

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 )
 
 // Redactor is for the harness itself. It knows the secrets of the file, and those that setup requests have saved since.
@@ -61,40 +63,46 @@ func (t Target) namesRoute(value string) bool {
 	return false
 }
 
-// addByOrigin adds the secrets of the environment, the env file, headers and queries, whatever their names are. The
+// addByOrigin adds the secrets of the environment, env files, headers, paths and queries, whatever their names are. The
 // service may write any of them to its log.
 func (t Target) addByOrigin(r *redact.Redactor) {
 	host, _ := os.Hostname() // "" is no secret either
 	add := func(secrets []string) {
 		r.Add(slices.DeleteFunc(secrets, func(s string) bool { return s == host || strings.Contains(t.file+" "+t.Name, s) })...)
 	}
-	addVariable := func(name, value string, secretsOf func(string) []string) {
-		r.Learn(map[string]string{name: value})
-		if strings.HasSuffix(name, "_KEY") || strings.HasSuffix(name, "_PASS") {
-			addIfDistinctive(r, value)
+	addVariables := func(variables map[string]string, ofFile bool, secretsOf func(string) []string) {
+		r.AddVariables(variables, ofFile)
+		for name, value := range variables {
+			r.Learn(map[string]string{name: value})
+			if strings.HasSuffix(name, "_KEY") || strings.HasSuffix(name, "_PASS") {
+				addIfDistinctive(r, value)
+			}
+			add(secretsOf(value))
 		}
-		add(secretsOf(value))
 	}
+	inherited := map[string]string{}
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		addVariable(name, value, redact.Inherited)
+		inherited[name] = value
 	}
+	addVariables(inherited, false, redact.Inherited)
 	for _, process := range append([]Companion{{Env: t.Start.Env}}, t.Companions...) {
-		for name, value := range process.Env {
-			addVariable(name, value, redact.Inherited)
-		}
+		addVariables(process.Env, false, redact.Inherited)
 	}
 	for _, source := range t.project.Sources {
-		for name, value := range source.Values {
-			addVariable(name, value, redact.Inherited)
-		}
+		addVariables(source.Values, source.Name != project.Environment && source.Name != t.project.ComposeFile, redact.Inherited)
+	}
+	for _, source := range t.unusedSources {
+		addVariables(source.Values, source.Name != project.Environment, redact.Inherited)
 	}
 	if t.variables != nil {
-		for name, value := range t.variables.OfFile() {
-			addVariable(name, value, redact.Configured)
-		}
+		addVariables(t.variables.OfFile(), true, redact.Configured)
 	}
 	for _, request := range t.writtenRequests() {
+		if t.Record == "" && !t.Listen { // a recorded path has the ids that the service has made
+			path, _, _ := strings.Cut(request.Path, "?")
+			add(slices.DeleteFunc(strings.Split(path, "/"), func(part string) bool { return !redact.MayBeToken(part) }))
+		}
 		for _, value := range redact.QueryValues(request.Path) {
 			add(redact.Configured(value))
 		}
@@ -155,4 +163,19 @@ func (t Target) hideSaved(name, value string) {
 			addIfDistinctive(r, part)
 		}
 	}
+}
+
+// SentVariables returns the variables whose values the requests of the file hold, by their names.
+func (t Target) SentVariables() map[string]string {
+	sent := map[string]string{}
+	if t.variables == nil {
+		return sent
+	}
+	requests := fmt.Sprint(t.Auth, t.Users, t.Setup, t.fileEndpoints(), t.Webhook.Secret)
+	for name, value := range t.variables.Taken() {
+		if strings.Contains(requests, value) {
+			sent[name] = value
+		}
+	}
+	return sent
 }

@@ -1,10 +1,14 @@
 package target
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/base/process"
 )
 
 func TestSecretsAreKnownByWhereTheyComeFrom(t *testing.T) {
@@ -40,6 +44,35 @@ request:
 		"1234567890123 PWD=/home/ann/shop2 " + dir) {
 		if got := r.Text(harmless); got != harmless {
 			t.Errorf("%s became %s", harmless, got)
+		}
+	}
+}
+
+func TestACredentialOfAnEnvFileIsHiddenHoweverShortItIs(t *testing.T) {
+	const env = "SMTP_PASSWORD=tr0ub\nDOOR_PIN=4815\nADMIN_PW=tulip\nGATE=open-sesame\nDB_NAME=ledgers\nDB_PASSWORD=ledgers\nWORKERS=2\n"
+	for _, sealed := range []string{"true", "false"} {
+		dir := t.TempDir()
+		log := filepath.Join(dir, "server.log")
+		const printed = "tr0ub 4815 tulip open-sesame ledgers 2 48150 tulips u7Kq2Zx9Lm4T"
+		if err := errors.Join(os.WriteFile(filepath.Join(dir, ".env"), []byte(env), 0o600), os.WriteFile(log, []byte(printed), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		loaded, err := Parse(filepath.Join(dir, "idemstorm.yaml"), []byte("start: {command: [serve]}\nrequest: {path: /hooks/u7Kq2Zx9Lm4T}\nsealed: "+sealed))
+		if err != nil {
+			t.Fatal(err)
+		}
+		pseudonyms := regexp.MustCompile(`redacted-\w+`)
+		quoted, _ := process.LastLines(log, 1)
+		err = loaded.Redactor().Logs(dir)
+		saved, _ := os.ReadFile(log)
+		for _, c := range []struct{ what, got, want string }{
+			{"a log", string(saved), "* ${DOOR_PIN} ${ADMIN_PW} ${GATE} ${DB_PASSWORD} 2 48150 tulips *"},
+			{"a quoted line", loaded.Redactor().Text(quoted[0]), "${SMTP_PASSWORD} ${DOOR_PIN} ${ADMIN_PW} open-sesame ledgers 2 48150 tulips *"},
+			{"a row", loaded.Redactor().Text(printed), "* 4815 tulip open-sesame ledgers 2 48150 tulips *"},
+		} {
+			if got := pseudonyms.ReplaceAllString(c.got, "*"); got != c.want || err != nil {
+				t.Errorf("sealed: %s: %s has %q, want %q; %v", sealed, c.what, got, c.want, err)
+			}
 		}
 	}
 }

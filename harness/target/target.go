@@ -133,6 +133,7 @@ type Target struct {
 
 	project          project.Project
 	projectAddresses []project.Address
+	unusedSources    []project.Source // the variables of a project that is not sealed, for their secrets alone
 	broken           []string         // see BrokenCompanions
 	twinned          []string         // see WithTwins
 	absent           []string         // see AbsentWorkers

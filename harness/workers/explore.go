@@ -36,10 +36,10 @@ type part struct {
 const further = 0
 
 func sharedConfig(t target.Target) queue.SharedConfig {
-	return queue.SharedConfig{Version: run.Version(), Target: t.Digest()}
+	return queue.NewSharedConfig(run.Version(), t.Digest(), t.SentVariables())
 }
 
-// Explore is harness.Explore with the workers of a queue. It needs no server of its own. ready is called when there is a worker.
+// Explore is Exploration.Explore with the workers of a queue. It needs no server of its own. ready is called when there is a worker.
 func Explore(ctx context.Context, dsn string, o rig.Options, search explore.Options, ready func()) (result schedule.Result, err error) {
 	if err := o.Validate(); err != nil {
 		return result, err

@@ -37,7 +37,7 @@ func (w *worker) do(ctx context.Context, task queue.Task) (done any, err error) 
 	} else if err == nil {
 		done, err = w.explore(ctx, task, *what)
 	}
-	if err != nil {
+	if err = w.shares.o.Target.Redactor().Error(err); err != nil { // the queue gets its text
 		w.log.Printf("order %d: not finished: %v", task.Coordinator, err)
 	}
 	return done, err

@@ -238,4 +238,3 @@ func WriteOrders(w io.Writer, result schedule.Result) error {
 	fmt.Fprintln(w)
 	return WriteSchedule(w, result.Schedule)
 }
-

@@ -167,7 +167,16 @@ func (s *payments) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	pay := func() int {
 		took := 5 * time.Millisecond
 		if body == slow {
-			<-again
+			s.mu.Lock()
+			s.known[mistake+" slow payments"]++
+			isControl := s.known[mistake+" slow payments"] <= 2 // its duplicate comes only after its answer
+			s.mu.Unlock()
+			if !isControl {
+				select {
+				case <-again:
+				case <-r.Context().Done():
+				}
+			}
 			took = 500 * time.Millisecond
 		}
 		time.Sleep(took)

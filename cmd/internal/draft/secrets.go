@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"cmp"
 	"encoding/json"
 	"sync"
 
@@ -19,10 +18,10 @@ func resultsHide(in, name, value string) bool {
 		request["headers"] = map[string]string{name: value}
 	case "query":
 		request["path"] = "/?" + name + "=" + value
-	case recorded.InEnv, recorded.Anywhere:
-		start["env"] = map[string]string{cmp.Or(name, "VALUE"): value}
+	case recorded.InEnv:
+		start["env"] = map[string]string{name: value}
 	}
-	text, _ := json.Marshal(map[string]any{"version": 2, "start": start, "request": request}) // texts never fail
+	text, _ := json.Marshal(map[string]any{"start": start, "request": request}) // texts never fail
 	t, err := target.Parse("any.yaml", text)
 	return err == nil && service.Redact(t, map[string]string{name: value})[name] != value // the real file reports an error
 }

@@ -40,13 +40,13 @@ func TestTheSavedFileHasNoSecretThatResultsHide(t *testing.T) {
 	}
 }
 
-func TestAnObjectIDInAPathIsNoPossibleSecret(t *testing.T) {
+func TestATokenInAPathBecomesAVariableAndAnObjectIDStays(t *testing.T) {
 	service := recorded.Service{Command: []string{"serve"}, IsCredential: isCredential, Hides: resultsHide}
-	for segment, warns := range map[string]bool{"65a93dd15d4d39145930c212": false, "15a93dd15d4d39145930c212": true} {
+	for segment, hidden := range map[string]bool{"65a93dd15d4d39145930c212": false, "15a93dd15d4d39145930c212": true} {
 		flags := Options{Lines: []string{"curl -X POST localhost/products/" + segment + "/reviews"}}
 		_, file, err := flags.draft(service)
-		if err != nil || strings.Contains(file.Warning, "secret") != warns {
-			t.Errorf("%s: %v, and the warning is %q", segment, err, file.Warning)
+		if err != nil || strings.Contains(string(file.Text), segment) == hidden || (file.Variables["IDEMSTORM_PATH"] == segment) != hidden {
+			t.Errorf("%s: %v, and the file is\n%s", segment, err, file.Text)
 		}
 	}
 }

@@ -24,7 +24,6 @@ import (
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
-
 // lastSchedule is how long after --time the schedule under way may still take.
 const lastSchedule = 8 * time.Second
 

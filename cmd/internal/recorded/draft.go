@@ -73,7 +73,6 @@ type draft struct {
 	saved     map[string]bool // placeholders for values from answers
 	ownKeys   int             // setup requests with keys of their own
 	unplaced  []string        // see noteUnplaced
-	looks     int             // of the same
 	err       error
 }
 

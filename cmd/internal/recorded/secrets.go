@@ -3,22 +3,16 @@ package recorded
 import (
 	"bytes"
 	"cmp"
-	"encoding/binary"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/google/uuid"
+	"github.com/idemstorm/idemstorm/harness/base/redact"
 )
 
-// The places of a value beside those of a field.
-const (
-	InEnv    = "variable"
-	Anywhere = "" // only the look of the value counts
-)
+// InEnv is the place of a variable, beside the places of a field.
+const InEnv = "variable"
 
 func (s Service) hides(in, name, value string) bool {
 	return s.Hides != nil && !strings.Contains(value, "{{") && !strings.Contains(value, "${") && s.Hides(in, name, value)
@@ -27,7 +21,8 @@ func (s Service) hides(in, name, value string) bool {
 // isSecret says whether the results would hide the value of a field. Then the file must not have it either.
 func (d *draft) isSecret(f field) bool {
 	return d.IsCredential != nil && (d.IsCredential(f.word(), f.value) || d.IsCredential(f.name, f.value)) ||
-		(f.in == "header" || f.in == "query") && d.hides(f.in, f.name, f.value)
+		(f.in == "header" || f.in == "query") && d.hides(f.in, f.name, f.value) ||
+		f.in == "path" && d.Hides != nil && redact.MayBeToken(f.value)
 }
 
 // variable returns what stands for a secret in the file.
@@ -56,25 +51,9 @@ func (d *draft) hideEnv() {
 
 // noteUnplaced notes a value that stays in the file, and may be an id as well as a secret.
 func (d *draft) noteUnplaced(f field) {
-	const mostLooks = 200 // each look reads the whole environment
-	if len(f.value) < distinctive || uuid.Validate(f.value) == nil || isObjectID(f.value, time.Now()) || d.looks >= mostLooks {
-		return
-	}
-	if d.looks++; d.hides(Anywhere, "", f.value) {
+	if d.Hides != nil && redact.MayBeToken(f.value) {
 		d.note(strings.TrimSpace(cmp.Or(f.in, "body") + " " + f.name))
 	}
-}
-
-// isObjectID reports whether a value is an id of MongoDB: 12 bytes in hexadecimal, of which the first four are the second
-// in which it was made. Most random secrets of that length would have a time before MongoDB, or in the future.
-func isObjectID(value string, now time.Time) bool {
-	const size, firstYear = 12, 2009
-	id, err := hex.DecodeString(value)
-	if err != nil || len(id) != size {
-		return false
-	}
-	made := time.Unix(int64(binary.BigEndian.Uint32(id)), 0)
-	return made.Year() >= firstYear && made.Before(now.AddDate(0, 0, 1))
 }
 
 func (d *draft) note(place string) {

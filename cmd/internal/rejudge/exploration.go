@@ -10,7 +10,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/cmd/internal/explorer"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"

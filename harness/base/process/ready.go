@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/base/redact"
 )
 
 // ErrNotReady is wrapped by the errors of Poll.
@@ -111,9 +113,9 @@ func LastLines(path string, n int) ([]string, error) {
 	return Tail(string(data), n), nil
 }
 
-// Tail is LastLines of a text.
+// Tail is LastLines of a text. Errors and reports quote these lines, so they lack the credentials of the service.
 func Tail(text string, n int) []string {
-	lines := slices.DeleteFunc(strings.Split(colour.ReplaceAllString(text, ""), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
+	lines := slices.DeleteFunc(strings.Split(redact.Output(colour.ReplaceAllString(text, "")), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
 	from := max(0, len(lines)-n)
 	if n > 1 && !slices.ContainsFunc(lines[from:], reportsError) {
 		for i := from - 1; i >= max(0, len(lines)-longestTrace); i-- {

@@ -20,7 +20,7 @@ func (r *Redactor) CopyFile(from, to string) (changed bool, err error) {
 	err = atomicfile.Write(to, func(w io.Writer) (err error) {
 		out := bufio.NewWriter(w)
 		err = readLines(from, func(line []byte) {
-			redacted := r.Text(string(line))
+			redacted := logLine(r.Text(string(line)))
 			changed = changed || redacted != string(line)
 			_, _ = out.WriteString(redacted) // Flush returns the error
 		})

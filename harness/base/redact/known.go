@@ -35,6 +35,7 @@ type index struct {
 	lengths map[string][]int    // by the first bytes, ascending
 	alike   map[string][]string // long values by their beginning
 	first   [256]bool
+	short   []string // credentials that are too short for the index
 }
 
 func newIndex() index {
@@ -43,7 +44,7 @@ func newIndex() index {
 
 // clone shares the slices, which insert never changes in place.
 func (x *index) clone() index {
-	return index{maps.Clone(x.values), maps.Clone(x.lengths), maps.Clone(x.alike), x.first}
+	return index{maps.Clone(x.values), maps.Clone(x.lengths), maps.Clone(x.alike), x.first, x.short}
 }
 
 // add adds a value as URLs, JSON, HTML and SQL spell it. Logs are read line by line, so each of its lines counts too.
@@ -85,6 +86,9 @@ func (x *index) insert(s string) {
 
 // match is the length of the longest known value at s[at:]; 0 if there is none.
 func (x *index) match(s string, at int) int {
+	if value, found := wordAt(s, at, x.short); found {
+		return len(value)
+	}
 	rest := s[at:]
 	if !x.first[rest[0]] || len(rest) < shortest {
 		return 0
@@ -123,7 +127,7 @@ func isAlphanumeric(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >=
 
 // knownValues replaces the values that were added.
 func (p pass) knownValues(s string) string {
-	if p.learning || len(p.known.values) == 0 {
+	if p.learning || len(p.known.values)+len(p.known.short) == 0 {
 		return s
 	}
 	e := editor{text: s}

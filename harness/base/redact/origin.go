@@ -1,9 +1,14 @@
 package redact
 
 import (
+	"encoding/binary"
+	"encoding/hex"
 	"net/url"
 	"regexp"
 	"strings"
+	"time"
+
+	"github.com/google/uuid"
 )
 
 const word = `(?:[a-z]{1,15}|[A-Z]{1,15}|[a-z]{0,15}(?:[A-Z][a-z]{2,15})+)`
@@ -52,4 +57,22 @@ func QueryValues(address string) (values []string) {
 		values = append(values, pair[strings.Index(pair, "=")+1:])
 	}
 	return values
+}
+
+// MayBeToken reports whether a value without a name may be a credential, such as a part of the path of a webhook. It
+// looks generated, and has the form of no usual id.
+func MayBeToken(value string) bool {
+	return len(Inherited(value)) > 0 && uuid.Validate(value) != nil && !isObjectID(value, time.Now())
+}
+
+// isObjectID reports whether a value is an id of MongoDB: 12 bytes in hexadecimal, of which the first four are the second
+// in which it was made. Most random secrets of that length would have a time before MongoDB, or in the future.
+func isObjectID(value string, now time.Time) bool {
+	const size, firstYear = 12, 2009
+	id, err := hex.DecodeString(value)
+	if err != nil || len(id) != size {
+		return false
+	}
+	made := time.Unix(int64(binary.BigEndian.Uint32(id)), 0)
+	return made.Year() >= firstYear && made.Before(now.AddDate(0, 0, 1))
 }

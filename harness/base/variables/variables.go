@@ -63,6 +63,9 @@ func (s *Set) value(name, rest string) (string, error) {
 // Took says whether Expand has used the value of a variable.
 func (s *Set) Took(name string) bool { return s.taken[name] != "" }
 
+// Taken are the variables that Expand has used, by their names.
+func (s *Set) Taken() map[string]string { return maps.Clone(s.taken) }
+
 // Values are the values that Expand has used, sorted. Defaults are not among them.
 func (s *Set) Values() []string { return slices.Compact(slices.Sorted(maps.Values(s.taken))) }
 

@@ -26,10 +26,10 @@ func readAnswer(r *http1.Reader, c *contract.Contract) (answer, error) {
 	return newAnswerFilter("").take(whole, c), nil
 }
 
-func TestTheHeadersThatAReplayRepeatsAreKeptAndTheLinksOfErrors(t *testing.T) {
+func TestTheHeadersThatAReplayMayRepeatAreKeptAndTheLinksOfErrors(t *testing.T) {
 	const headers = "Date: now\r\nX-Request-Id: 1\r\nlocation: /orders/1\r\nLink: </a>\r\nLink: </b>\r\nSet-Cookie: a=b\r\nX-RateLimit-Remaining: 3\r\nContent-Length: 0\r\n\r\n"
 	r := http1.NewReader(strings.NewReader("HTTP/1.1 201 Created\r\n" + headers + "HTTP/1.1 409 Conflict\r\n" + headers))
-	for _, want := range []string{"Link: </a>, </b>|Location: /orders/1", "Link: </a>, </b>"} {
+	for _, want := range []string{"Link: </a>, </b>|Location: /orders/1|X-Ratelimit-Remaining: 3|X-Request-Id: 1", "Link: </a>, </b>"} {
 		got, err := readAnswer(r, &bundled)
 		if lines := strings.Join(got.headers, "|"); err != nil || lines != want {
 			t.Errorf("%d: %q, %v", got.status, lines, err)

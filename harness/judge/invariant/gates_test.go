@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -63,14 +64,16 @@ func TestALateGeneratorPutsOnlyLatenciesInDoubt(t *testing.T) {
 			for range c.executions {
 				s.execute(op)
 			}
+			for n := range 20 { // enough samples for a median
+				other := s.order(fmt.Sprintf("00000000-0000-4000-8000-%012d", 100+n), "r")
+				s.ask(other, 0, 10, contract.AnswerFresh)
+				s.execute(other)
+			}
 			s.set.Records, s.set.Counters = nil, nil
 			if late {
 				s.events = append(s.events, history.Event{Note: &history.Note{Kind: history.NoteSentLate, Text: "64ms late"}})
 			}
-			run := verdict.Run{Latency: []stats.Summary{{
-				Series:    stats.Series{Group: "all", Kind: stats.Response},
-				Quantiles: []stats.Quantile{{Q: 0.5, Known: true, Low: time.Second, High: time.Second}},
-			}}}
+			var run verdict.Run
 			JudgeRun(s.input(), &run)
 			JudgeLimits(Gates{Latency: c.gates}, s.input(), &run)
 			if got := run.Verdict.Exit(); got != want || late != (len(run.Late) == 1) {

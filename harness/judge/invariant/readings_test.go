@@ -156,7 +156,6 @@ func TestAKeyThatIsStuckDoesNotPassBecauseDuplicatesWait(t *testing.T) {
 	waits := profile("ietf", contract.Promise{Situation: contract.SameInFlight, Does: contract.Waits})
 	stuck := []reply{{done: 5}, atLast(0, 409, `{"error":"in progress"}`)}
 	for _, c := range []contract.Contract{waits, oneEndpoint(contract.Spec{InFlight: []int{}}).Contract()} {
-		wantVerdict(t, "by its words", replies(c, 0, stuck...), verdict.ExitViolated, "guessed from the words")
 		wantVerdict(t, "a seat is taken", replies(c, 0, atLast(0, 409, "taken")), verdict.ExitHeld, "")
 		wantVerdict(t, "a duplicate is told so", replies(c, 1, orderAnswer(7), reply{status: 409}.then(1, 10)), verdict.ExitViolated, "refused with 409")
 		c = withControls(c, orderAnswer)

@@ -90,7 +90,7 @@ func TestAKeyIsSettledByAnAnswerThatTheContractMakesFinal(t *testing.T) {
 		{"nothing is stated, and the same failure for ever", oneEndpoint(contract.Spec{}).Contract(), 0, []reply{failure, atLast(0, 500, "sorry")}, result.Violated, ""},
 		{"a completed key is refused by the replay row of stripe", profile("stripe", refuses(contract.Repeated, 409)), 1, []reply{success, atLast(1, 409, "")}, result.Held, ""},
 		{"nothing is stated, and 409 for ever", oneEndpoint(contract.Spec{}).Contract(), 1, []reply{success, atLast(1, 409, "")}, result.Inconclusive, "their last answer can mean"},
-		{"nothing is stated, and in progress for ever by its words", nothing, 0, []reply{lost, atLast(0, 409, `{"error":"payment is still processing"}`)}, result.Violated, ""},
+		{"nothing is stated, and in progress for ever by its words", nothing, 0, []reply{lost, atLast(0, 409, `{"error":"payment is still processing"}`)}, result.Inconclusive, "can mean"},
 		{"likewise, and it was executed", nothing, 1, []reply{lost, atLast(0, 409, `{"error":"payment is still processing"}`)}, result.Inconclusive, "their last answer can mean"},
 		{"nothing is stated, and 402", oneEndpoint(contract.Spec{}).Contract(), 0, []reply{{done: 5, status: 402}}, result.Held, ""},
 		{"another code than that of in flight", profile("adr0138"), 0, []reply{lost, atLast(0, 409, `{"error":"busy"}`)}, result.Inconclusive, "their last answer can mean"},

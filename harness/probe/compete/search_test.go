@@ -35,7 +35,7 @@ type printer struct {
 
 func (p *printer) Service() Service {
 	sent := request.Request{Path: "/prints", Body: fmt.Sprintf(`{"pages": %d}`, p.pages)}
-	return Service{Requests: [2]request.Request{sent, sent}}
+	return Service{Requests: [2]request.Request{sent, sent}, Stepless: true}
 }
 
 // begin returns the counter and the pages of a request after the edits of a trial.

@@ -4,7 +4,6 @@ import (
 	"os/exec"
 
 	"github.com/idemstorm/idemstorm/harness/base/process"
-
 	"github.com/idemstorm/idemstorm/harness/sandbox/netwatch"
 )
 

@@ -36,13 +36,13 @@ type CopyOptions struct {
 // A file beyond these bounds becomes a link too, so the service can read it and cannot change it.
 const (
 	largestCopiedFile = 64 << 20
-	mostCopiedBytes   = 4 << 30
+	roomOfACopy       = 4 << 30
 	bytesOfAnEntry    = 4 << 10 // what a small file or a folder takes of that room
 )
 
 // NewCopy copies a repository. The caller must Remove the copy.
 func NewCopy(o CopyOptions) (_ *Copy, err error) {
-	c := &Copy{options: o, room: mostCopiedBytes}
+	c := &Copy{options: o, room: roomOfACopy}
 	if c.folder, err = tempdir.New("idemstorm-copy-"); err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ func serve(t *testing.T, name string) (addr string) {
 func startPuppet(t *testing.T, g *Guard) (expect func(line, want string)) {
 	useProxy(t, "http://"+serve(t, "proxy"))
 	t.Cleanup(g.Close)
-	start := g.watch.Start
+	start := func(cmd *exec.Cmd) error { return g.watch.Start(cmd, func() error { return nil }) }
 	if g.Sealed() {
 		n := seal.New(g.watch, func(d *seal.Dial) {
 			if !g.PassAllowed(d) && !g.PassRegistry(d) {

@@ -158,15 +158,12 @@ func TestWithoutAViewNoFoundCommandRunsAndNoDatabaseChanges(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)
 	before := d.files(t)
-	const unsealed = "IDEMSTORM_NO_SECCOMP=1 DB=dev.db WAIT=0"
+	const unsealed = "IDEMSTORM_NO_SECCOMP=1 DB=dev.db WAIT=0 NOTES=notes.txt"
 	d.expect(t, unsealed, firstLine("--only", "race", "--unguarded"), 2,
-		"release in Procfile is not run", "worker in Procfile is not run", "the service can change your files",
-		"The service tried to write to dev.db", "changed during the test: old.txt (removed), built (new)")
+		"release in Procfile is not run", "worker in Procfile is not run", "The service tried to write to dev.db")
 	after := d.files(t)
-	for _, name := range []string{"dev.db", ".env", "backup.sql"} {
-		if path := filepath.Join(d.dir, name); before[path] != after[path] {
-			t.Errorf("%s has changed", name)
-		}
+	if diff := cmp.Diff(before, after); diff != "" {
+		t.Error(diff)
 	}
 	// The file of a colleague, whose machine has a view.
 	file := "version: 6\nstart: {command: [python3, app.py]}\nschema: {command: [rm, .env], found: true}\nrequest: {path: /orders}\n"

@@ -39,7 +39,7 @@ type openTask struct {
 // NewCoordinator joins a queue. Every worker sees the setup. A task is tried so many times.
 func NewCoordinator(ctx context.Context, dsn string, terms SharedConfig, setup any, tries int) (c *Coordinator, err error) {
 	c = &Coordinator{terms: terms, tries: tries, answers: make(chan answer), gone: make(chan error, 1), tasks: map[int]*openTask{}}
-	if c.setup, err = pack(setup); err != nil {
+	if c.setup, err = terms.pack(setup); err != nil {
 		return nil, err
 	}
 	if c.member, err = join(ctx, dsn, roleCoordinator); err != nil {
@@ -65,11 +65,11 @@ func NewCoordinator(ctx context.Context, dsn string, terms SharedConfig, setup a
 	return c, c.countWorkers(ctx)
 }
 
-// Close takes back all tasks and leaves the queue.
+// Close deletes all tasks and answers of the coordinator, and leaves the queue.
 func (c *Coordinator) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	err := errors.Join(c.CancelAll(ctx), c.client.StopAndCancel(ctx))
+	err := errors.Join(c.client.StopAndCancel(ctx), c.deleteEndedOrders(ctx))
 	c.close()
 	return err
 }
@@ -118,7 +118,7 @@ func (c *Coordinator) Hold(ctx context.Context) (release func(), err error) {
 // Add adds a task. Its number must be new.
 func (c *Coordinator) Add(ctx context.Context, number int, body any) (err error) {
 	t := &openTask{}
-	if t.body, err = pack(body); err != nil {
+	if t.body, err = c.terms.pack(body); err != nil {
 		return err
 	}
 	c.tasks[number] = t
@@ -175,7 +175,7 @@ func (c *Coordinator) Answer(ctx context.Context, value any) (number int, err er
 				}
 			default:
 				delete(c.tasks, a.Number)
-				return a.Number, a.Body.unpack(value)
+				return a.Number, c.terms.unpack(a.Body, value)
 			}
 		case <-tick.C:
 			if err := c.countWorkers(ctx); err != nil {

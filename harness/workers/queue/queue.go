@@ -5,13 +5,9 @@
 package queue
 
 import (
-	"bytes"
-	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"math"
 	"math/rand/v2"
@@ -32,12 +28,6 @@ const (
 	lookEvery  = 300 * time.Millisecond
 	noWorkers  = time.Minute // how long a coordinator waits for the first worker, or for another
 )
-
-// SharedConfig is what a coordinator and its workers must have in common.
-type SharedConfig struct {
-	Version string `json:"version"` // of Idemstorm
-	Target  string `json:"target"`  // SHA-256 of the target file
-}
 
 // member is a connection to the queue. Its lock tells the others that this program lives.
 type member struct {
@@ -83,7 +73,26 @@ func join(ctx context.Context, dsn string, role int32) (_ *member, err error) {
 	if _, err := m.lock.Exec(ctx, "SELECT pg_advisory_lock($1, $2)", role, m.id); err != nil {
 		return nil, fmt.Errorf("sign in at the queue: %w", err)
 	}
-	return m, nil
+	return m, m.deleteEndedOrders(ctx)
+}
+
+// liveSQL selects the ids of the members that have the role $1.
+const liveSQL = `SELECT objid::bigint::int FROM pg_locks
+	WHERE locktype = 'advisory' AND granted AND classid = $1::int::oid AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`
+
+// deleteEndedOrders deletes the tasks and answers of this member, and those of each coordinator that has died. Tasks go
+// first: a worker that still has one can then add no answer.
+func (m *member) deleteEndedOrders(ctx context.Context) error {
+	for _, of := range []struct{ kind, coordinator string }{
+		{task{}.Kind(), "args->>'coordinator'"}, {answer{}.Kind(), "split_part(queue, '-', 2)"},
+	} {
+		sql := fmt.Sprintf("DELETE FROM %s.river_job WHERE kind = $2 AND %s NOT IN (SELECT id::text FROM (%s) AS live (id) WHERE id <> $3)",
+			schema, of.coordinator, liveSQL)
+		if _, err := m.pool.Exec(ctx, sql, roleCoordinator, of.kind, m.id); err != nil {
+			return fmt.Errorf("delete the ended orders from the queue: %w", err)
+		}
+	}
+	return nil
 }
 
 func (m *member) createTables(ctx context.Context) (err error) {
@@ -118,8 +127,7 @@ func name(id int32) string { return fmt.Sprintf("idemstorm-%d", id) }
 
 // liveMembers returns the ids of the members with a role.
 func (m *member) liveMembers(ctx context.Context, role int32) (ids []int32, err error) {
-	rows, err := m.pool.Query(ctx, `SELECT objid::bigint::int FROM pg_locks
-		WHERE locktype = 'advisory' AND granted AND classid = $1::int::oid AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`, role)
+	rows, err := m.pool.Query(ctx, liveSQL, role)
 	if err != nil {
 		return nil, fmt.Errorf("ask the queue who lives: %w", err)
 	}
@@ -170,30 +178,6 @@ func (m *member) close() {
 		defer cancel()
 		m.lock.Close(ctx) //nolint:errcheck // the server frees the lock in any case
 	}
-}
-
-// packed is a value as compressed JSON. In plain JSON, PostgreSQL refuses some characters that a service's statements may contain.
-type packed []byte
-
-func pack(value any) (packed, error) {
-	var out bytes.Buffer
-	w, err := gzip.NewWriterLevel(&out, gzip.BestSpeed)
-	if err == nil {
-		err = errors.Join(json.NewEncoder(w).Encode(value), w.Close())
-	}
-	return out.Bytes(), err
-}
-
-func (p packed) unpack(value any) error {
-	r, err := gzip.NewReader(bytes.NewReader(p))
-	if err != nil {
-		return err
-	}
-	text, err := io.ReadAll(r)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(text, value)
 }
 
 // task is River's job for a worker.

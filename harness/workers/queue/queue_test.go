@@ -3,6 +3,8 @@
 package queue
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"go.uber.org/goleak"
 
 	"github.com/idemstorm/idemstorm/harness/base/linger"
@@ -20,7 +23,9 @@ import (
 
 var dsn string
 
-var same = SharedConfig{Version: "v1.2.3", Target: "0123456789abcdef"}
+const digest, token = "0123456789abcdef", "made-up-token"
+
+var same = NewSharedConfig("v1.2.3", digest, map[string]string{"TOKEN": token})
 
 // With this variable, the test binary is a worker that never finishes a task.
 const hangs = "IDEMSTORM_TEST_QUEUE"
@@ -181,7 +186,10 @@ func TestATaskThatFailsThreeTimesIsReportedAndTheOthersGoOn(t *testing.T) {
 }
 
 func TestAWorkerWithOtherTermsIsRefusedAndLosesNothing(t *testing.T) {
-	for name, terms := range map[string]SharedConfig{"version": {"v1.2.4", same.Target}, "target file": {same.Version, "fedcba9876543210"}} {
+	for name, terms := range map[string]SharedConfig{
+		"version": NewSharedConfig("v1.2.4", digest, nil), "target file": NewSharedConfig(same.Version, "fedcba9876543210", nil),
+		"values of TOKEN": NewSharedConfig(same.Version, digest, map[string]string{"TOKEN": "another"}),
+	} {
 		t.Run(name, func(t *testing.T) {
 			queue := newQueue(t)
 			c := coordinate(t, queue)
@@ -280,5 +288,48 @@ func TestAWorkerThatIsToldToEndFinishesItsTask(t *testing.T) {
 	var got string
 	if _, err := c.Answer(t.Context(), &got); err != nil || got != "setup task" {
 		t.Errorf("answer %q, %v", got, err)
+	}
+}
+
+func TestTheDatabaseGetsNoSecretAndKeepsNoFinishedOrder(t *testing.T) {
+	queue := newQueue(t)
+	start(t, queue, same, echo)
+	c, err := NewCoordinator(t.Context(), queue, same, token, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn, err := pgx.Connect(t.Context(), queue)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	saved := func() []task {
+		rows, _ := conn.Query(t.Context(), "SELECT args FROM idemstorm.river_job ORDER BY id")
+		all, err := pgx.CollectRows(rows, pgx.RowTo[task])
+		if err != nil {
+			t.Fatal(err)
+		}
+		return all
+	}
+	var got string
+	if err := c.Add(t.Context(), 1, token); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Answer(t.Context(), &got); err != nil {
+		t.Fatal(err)
+	}
+	rows := saved()
+	if len(rows) != 2 || rows[0].Variables != "TOKEN" || strings.Contains(rows[0].Target, digest) {
+		t.Fatalf("the rows of one task: %+v", rows)
+	}
+	for _, stranger := range []SharedConfig{rows[0].SharedConfig, NewSharedConfig(same.Version, digest, nil)} {
+		for _, p := range []packed{rows[0].Setup, rows[0].Body, rows[1].Body} {
+			if _, plain := gzip.NewReader(bytes.NewReader(p)); plain == nil || stranger.unpack(p, new(any)) == nil {
+				t.Error("a row can be read without the variables")
+			}
+		}
+	}
+	if err := c.Close(t.Context()); err != nil || len(saved()) > 0 {
+		t.Errorf("%v; left: %+v", err, saved())
 	}
 }

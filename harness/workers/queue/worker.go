@@ -23,14 +23,14 @@ var ErrRefused = errors.New("this worker does not fit")
 type Task struct {
 	Coordinator int32 // changes with each search or run
 	setup, body packed
-	worker      *member
+	worker      *worker
 }
 
 // Setup reads what all tasks of the coordinator have in common.
-func (t Task) Setup(value any) error { return t.setup.unpack(value) }
+func (t Task) Setup(value any) error { return t.worker.terms.unpack(t.setup, value) }
 
 // Body reads the task itself.
-func (t Task) Body(value any) error { return t.body.unpack(value) }
+func (t Task) Body(value any) error { return t.worker.terms.unpack(t.body, value) }
 
 // Local turns a time of Coordinator.SharedTime into a time of this machine.
 func (t Task) Local(ctx context.Context, global time.Time) (time.Time, error) {
@@ -113,22 +113,22 @@ func (w *worker) Work(ctx context.Context, job *river.Job[task]) (err error) {
 		return err
 	}
 	if !slices.Contains(living, t.Coordinator) {
-		return river.JobCancel(errors.New("nobody waits for the answer"))
+		return errors.Join(river.JobCancel(errors.New("nobody waits for the answer")), w.deleteEndedOrders(ctx))
 	}
-	if t.SharedConfig != w.terms {
-		w.end(fmt.Errorf("%w: %s", ErrRefused, w.terms.difference(t.SharedConfig)))
+	if why := w.terms.difference(t); why != "" {
+		w.end(fmt.Errorf("%w: %s", ErrRefused, why))
 		return river.JobSnooze(0)
 	}
 
 	a := answer{Number: t.Number}
 	doing, end := linger.Limited(ctx)
 	defer end()
-	found, err := w.do(doing, Task{t.Coordinator, t.Setup, t.Body, w.member})
+	found, err := w.do(doing, Task{t.Coordinator, t.Setup, t.Body, w})
 	if errors.Is(err, linger.ErrOverdue) {
 		return river.JobSnooze(0) // another worker takes it
 	}
 	if err == nil {
-		a.Body, err = pack(found)
+		a.Body, err = w.terms.pack(found)
 	}
 	if err != nil {
 		a.Error = err.Error()
@@ -145,11 +145,4 @@ func (w *worker) Work(ctx context.Context, job *river.Job[task]) (err error) {
 		return err
 	}
 	return tx.Commit(ctx)
-}
-
-func (t SharedConfig) difference(wanted SharedConfig) string {
-	if t.Version != wanted.Version {
-		return fmt.Sprintf("it is idemstorm %s, and the coordinator %s; install the same version", t.Version, wanted.Version)
-	}
-	return fmt.Sprintf("the SHA-256 of its target file begins with %.12s, and that of the coordinator's with %.12s; give both the same file", t.Target, wanted.Target)
 }

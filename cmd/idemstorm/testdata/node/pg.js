@@ -52,7 +52,7 @@ class Connection {
     } else if (type === 'R' && body.readInt32BE(0) === 5) {
       const salted = md5(md5(this.password, this.user), body.subarray(4, 8))
       this.socket.write(message('p', text('md5' + salted)))
-    } else if (type === 'R' && body.readInt32BE(0) === 10 && !process.env.ONLY_MD5) {
+    } else if (type === 'R' && body.readInt32BE(0) === 10) {
       this.first = `n=,r=${randomUUID()}`
       this.socket.write(message('p', text('SCRAM-SHA-256'), int32(this.first.length + 3), Buffer.from('n,,' + this.first)))
     } else if (type === 'R' && body.readInt32BE(0) === 11) {

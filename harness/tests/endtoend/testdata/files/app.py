@@ -35,7 +35,7 @@ class Orders(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
-(Path.home() / "notes.txt").write_text("new")
+Path(os.environ.get("NOTES") or Path.home() / "notes.txt").write_text("new")
 Path("old.txt").unlink(missing_ok=True)
 if not Path("built").exists():
     Path("built").touch()

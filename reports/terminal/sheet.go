@@ -26,7 +26,7 @@ func (b *sheet) finding(heading string, f model.Finding) {
 // narrowest is the width below which lanes would say nothing.
 const narrowest = 72
 
-// newSheet is narrower than usual for a writer that knows its width. The released functions take no Terminal.
+// newSheet is narrower than usual for a writer that knows its width.
 func newSheet(w io.Writer) *sheet {
 	if screen, knows := w.(interface{ Columns() int }); knows && screen.Columns() > 0 {
 		return &sheet{columns: min(max(screen.Columns(), narrowest), model.Columns)}

@@ -86,7 +86,7 @@ func errorAt(t *token.Token, format string, args ...any) error {
 	return &yaml.SyntaxError{Token: t, Message: fmt.Sprintf(format, args...)}
 }
 
-// Refuse returns an error if the field "version" of a file is newer than newest. Without the field a file has version 1.
+// Refuse returns an error if the field "version" of a file is newer than newest.
 func Refuse(name string, data []byte, newest int) error {
 	var head struct {
 		Version int `yaml:"version"`

@@ -31,7 +31,7 @@ type Runner interface {
 	// Begin resets the data, calls prepare, and opens the window. With a nil prepare, the last operation goes on.
 	Begin(ctx context.Context, p Purpose, prepare func(context.Context) error) error
 	// Conclude ends, judges and confirms an operation. If that must run again, it tells the explorer or UntilJudged
-	// by the released explore.ErrRepeat. Nothing else returns that error.
+	// by explore.ErrRepeat. Nothing else returns that error.
 	Conclude(context.Context, Purpose, Sent, Judge) (Result, error)
 	// End waits for the work of an operation, and reads its changes. The window of a trial or of traffic stays open.
 	End(context.Context, Purpose, Sent) (Result, error)

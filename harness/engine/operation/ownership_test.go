@@ -16,7 +16,7 @@ import (
 
 const harness = "github.com/idemstorm/idemstorm/harness/"
 
-// owned lists the borders that the compiler cannot guard, because their names are released or serve a lower layer too.
+// owned lists the borders that the compiler cannot guard, because their names serve a lower layer too.
 // They hold among the engine, the probes and the benchmarks. A name stands for all names that begin with it.
 var owned = []struct {
 	job    string
@@ -40,10 +40,10 @@ var owned = []struct {
 	},
 }
 
-// These have no direct use. Package wait calls them through interfaces, and both names are released.
+// These have no direct use. Package wait calls them through interfaces.
 const runJobs, awaitConsumers = "explore.Stage.RunJobs", "testbed.Testbed.AwaitConsumers"
 
-// Package keeper calls these through an interface. All are released.
+// Package keeper calls these through an interface.
 var ofProcess = []string{"target.Replica.Start", "target.Replica.Stop", "target.Replica.Kill", "process.Process.Kill"}
 
 func load(t *testing.T, folders ...string) []*packages.Package {

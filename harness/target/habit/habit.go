@@ -26,7 +26,7 @@ type Habits struct {
 	Stays   Flags // by the name of a companion; false for one that ends by itself
 }
 
-// Holder is a target. Its method is released, so it keeps its type.
+// Holder is a target, whose package imports this one.
 type Holder interface{ Habits() *sync.Map }
 
 // Of returns the habits of a service.

@@ -1,5 +1,5 @@
 # Windows is not built: the harness needs process groups and signals.
-version: 6
+version: 2
 project_name: idemstorm
 
 before:

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,12 +35,16 @@ func TestReleasedBenchmarksOpenWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		said := strings.Join(strings.Fields(text.String()), " ")
-		for _, want := range []string{"4 of 4 measurements", "insert-first-again ", "unprotected ", "these are not compared", "no times of the claim"} {
+		wants, changes := []string{"4 of 4 measurements", "these are not compared", "no times of the claim"}, 4
+		if slices.Index(releases, filepath.Base(filepath.Dir(dir))) >= slices.Index(releases, "d562e7f3") {
+			wants, changes = []string{"6 of 6 measurements", "claim p50", "the protection by insert-first takes"}, 6
+		}
+		for _, want := range append(wants, "insert-first-again ", "unprotected ") {
 			if !strings.Contains(said, want) {
 				t.Errorf("%q is missing in\n%s", want, &text)
 			}
 		}
-		if c := bench.Compare(r, r, bench.Limits{}); len(c.Changes) != 4 || len(c.Floor) != 2 || len(c.Missing) > 0 {
+		if c := bench.Compare(r, r, bench.Limits{}); len(c.Changes) != changes || len(c.Floor) != 2 || len(c.Missing) > 0 {
 			t.Errorf("compared with itself: %+v", c)
 		}
 	})

@@ -40,9 +40,8 @@ func TestAFileOfEachVersionIsSealedAndCatchesARace(t *testing.T) {
 				t.Fatal(err)
 			}
 			out, exit := runIn(t, dir, nil, "test", "--out", "out")
-			summary, _ := os.ReadFile(filepath.Join(dir, "out", "summary.md"))
-			if exit != verdict.ExitViolated || !strings.Contains(out, "2 new rows in orders") || !strings.Contains(string(summary), "Network: sealed") {
-				t.Errorf("exit code %d: %s\n%s", exit, out, summary)
+			if exit != verdict.ExitViolated || !strings.Contains(out, "saved 2 times in orders") || !strings.Contains(out, "Network: sealed") {
+				t.Errorf("exit code %d: %s", exit, out)
 			}
 			if kept, _ := os.ReadFile(filepath.Join(dir, "idemstorm.yaml")); !strings.HasPrefix(string(kept), file) {
 				t.Errorf("the file has become:\n%s", kept)

@@ -17,9 +17,10 @@ func newRunCommand() *cobra.Command {
 		Short: "Test a server under load and faults",
 		Long: `Run starts the server under test with a PostgreSQL database, runs scenarios against it, and checks the rows in the database afterwards.
 
-TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. In a folder without a target file,
-or with --bundled, the bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a
-YAML file. Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
+TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically.
+In a folder without a target file, or with --bundled, the bundled order server is tested.
+A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a YAML file.
+Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
 A scenario of a suite that the target file cannot serve is inconclusive.
 
 --p99 and --max-errors set limits for each scenario (idemstorm help ci). They leave out the delays and errors that the scenario's faults

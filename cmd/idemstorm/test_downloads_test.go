@@ -3,7 +3,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,7 @@ import (
 )
 
 func TestTheFlagForDownloadsOverridesATargetFile(t *testing.T) {
-	for version, refusal := range map[string]string{"3": "", "3\nsealed: false": "", "2": "sealed: true"} {
+	for _, version := range []string{"6", "6\nsealed: false", "2"} {
 		file := filepath.Join(t.TempDir(), "shop.yaml")
 		text := "version: " + version + "\nstart: {command: [serve]}\nrequest: {path: /orders}\n"
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -23,11 +22,8 @@ func TestTheFlagForDownloadsOverridesATargetFile(t *testing.T) {
 		if err := cmd.ParseFlags([]string{"--downloads=false"}); err != nil {
 			t.Fatal(err)
 		}
-		switch err := takeTarget(cmd, &f, []string{file}); {
-		case refusal == "" && (err != nil || f.Target.MayDownload()):
+		if err := takeTarget(cmd, &f, []string{file}); err != nil || f.Target.MayDownload() {
 			t.Errorf("version %s: downloads are not stopped: %v", version, err)
-		case refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal)):
-			t.Errorf("version %s: got %v, want a line with %q", version, err, refusal)
 		}
 	}
 }

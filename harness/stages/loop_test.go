@@ -332,7 +332,7 @@ func TestARouteThatNeedsNoTestEndsWithItsCheck(t *testing.T) {
 func withoutTiers(told *[]string) func(string) {
 	return func(line string) {
 		isItsLine := func(tier combined.Tier) bool { return strings.HasPrefix(strings.ToLower(line), tier.String()+": ") }
-		if !slices.ContainsFunc(combined.Tiers, isItsLine) {
+		if !slices.ContainsFunc(combined.Tiers, isItsLine) && !strings.HasPrefix(line, "Set-up\n") {
 			*told = append(*told, line)
 		}
 	}

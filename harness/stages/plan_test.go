@@ -40,7 +40,7 @@ func partsOf(plan []probe.Stage) string {
 	return strings.Join(names, " ")
 }
 
-func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
+func TestOnlyTheDefaultIsShort(t *testing.T) {
 	const traffic = " variations answers race "
 	for name, c := range map[string]struct {
 		file  string
@@ -48,9 +48,9 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		depth combined.Depth
 		want  string
 	}{
-		"version 4":      {"version: 6\n" + server, Options{}, combined.Short, shortStages},
+		"the default":    {"version: 6\n" + server, Options{}, combined.Short, shortStages},
 		"--thorough":     {"version: 6\n" + server, Options{Thorough: true}, combined.Thorough, "check explore crash-points compete fail-open" + traffic + longStages + " timers"},
-		"version 3":      {"version: 6\n" + server, Options{}, "", "check explore crash-points" + traffic + longStages},
+		"version 3":      {"version: 3\n" + server, Options{}, combined.Short, shortStages},
 		"--only":         {"version: 6\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
 		"--skip":         {"version: 6\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
 		"a consumer":     {"version: 6\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},

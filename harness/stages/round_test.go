@@ -77,8 +77,9 @@ func TestAFinishedStageStandsUnlessTheLateStoreHasWork(t *testing.T) {
 			test.Target.NoteFound(target.Found{Addr: "cache:7000", Title: "Redis", Store: target.Store{Kind: "redis"}})
 			<-ctx.Done()
 		})
-		if strings.Join(runs, " ") != want || got.Exit() != verdict.ExitHeld {
-			t.Errorf("with work = %v: ran %v, exit code %d", hasWork, runs, got.Exit())
+		questions := got.Result().Judge().Questions // the script tries none of the duties of its work
+		if strings.Join(runs, " ") != want || len(questions) == 0 || slices.ContainsFunc(questions, func(q combined.Question) bool { return q.Kind != result.OpenDuty }) {
+			t.Errorf("with work = %v: ran %v, and asked %+v", hasWork, runs, questions)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 func TestStagesThatNeedAClientsKeyAreNoPartOfATestWithoutOne(t *testing.T) {
 	const file = "version: 6\nstart: {command: [serve]}\nrequest: {path: '/pay/{{unique}}'}\n"
 	for more, want := range map[string]string{
-		"":                "check explore crash-points stalled-worker variations answers race mismatch in-flight",
-		"key: {in: none}": "check explore crash-points stalled-worker race in-flight",
+		"":                "check explore crash-points compete all-orders fail-open kills stalled-worker variations answers race mismatch in-flight",
+		"key: {in: none}": "check explore crash-points compete all-orders fail-open kills stalled-worker race in-flight",
 	} {
 		parsed, err := target.Parse("idemstorm.yaml", []byte(file+more))
 		if err != nil {

@@ -82,6 +82,8 @@ func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 				if out, err := create.CombinedOutput(); err != nil {
 					t.Fatal(err, string(out))
 				}
+			} else {
+				text += "sealed: false\n"
 			}
 			for name, content := range map[string]string{"a.yaml": text, "ran": "", "schema.sh": "set -e\n" + c.script} {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {

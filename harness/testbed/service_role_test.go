@@ -39,15 +39,15 @@ func TestForcedRowLevelSecurityAppliesToTheService(t *testing.T) {
 		version                     int
 		seen                        string
 	}{
-		{"by the schema", forced + "CREATE EXTENSION pageinspect; CREATE ROLE shop;", "SET ROLE shop", "", 2, "1"},
-		{"by the service", "SELECT 1", "CREATE EXTENSION IF NOT EXISTS pageinspect;" + forced, "", 2, "2 1"},
-		{"not forced", tenantsSQL, "CREATE EXTENSION pageinspect", "", 2, "2"},
-		{"declared", forced, "", ", superuser: true", 2, "2"},
-		{"version 1", forced, "", "", 1, "2"},
+		{"by the schema", forced + "CREATE EXTENSION pageinspect; CREATE ROLE shop;", "SET ROLE shop", "", 6, "1"},
+		{"by the service", "SELECT 1", "CREATE EXTENSION IF NOT EXISTS pageinspect;" + forced, "", 6, "2 1"},
+		{"not forced", tenantsSQL, "CREATE EXTENSION pageinspect", "", 6, "2"},
+		{"declared", forced, "", ", superuser: true", 6, "2"},
+		{"version 1", forced, "", "", 1, "1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			file := fmt.Sprintf("version: %d\nrequest: {path: /orders}\nschema: {file: schema.sql}\n"+
+			file := fmt.Sprintf("version: %d\nsealed: false\nrequest: {path: /orders}\nschema: {file: schema.sql}\n"+
 				"start: {command: [sh, service.sh], env: {PATH: %q}%s}", c.version, server.cluster.BinDir()+":"+os.Getenv("PATH"), c.option)
 			for name, text := range map[string]string{"a.yaml": file, "schema.sql": c.schema, "start.sql": c.start, "service.sh": countingService} {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

@@ -3,7 +3,6 @@ package testbed
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -27,7 +26,7 @@ func (b *Testbed) protectFiles(ctx context.Context) (err error) {
 	}
 	allowed := unnamed.AllowedFiles(t.WorkDir(), t.Allow)
 	if why := unnamed.WhyNoView(t); why != "" {
-		if b.guard.Sealed() && errors.As(view.Available(t.WorkDir(), allowed), new(view.Uncovered)) {
+		if unnamed.CannotBeCovered(t) {
 			return b.guard.Misfit("Your files cannot be protected, because " + why + ". Test a copy in a folder on a local disk. " + view.Decline)
 		}
 		if field := unnamed.FoundCommand(t); field != "" {

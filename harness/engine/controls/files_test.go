@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	appendingTarget = `{version: 6, start: {command: [python3, app.py]}, request: {path: /orders, body: "{}"}}`
+	appendingTarget = `{sealed: false, start: {command: [python3, app.py]}, request: {path: /orders, body: "{}"}}`
 	appendingApp    = `
 import http.server, os
 class Handler(http.server.BaseHTTPRequestHandler):

@@ -58,7 +58,7 @@ func MayHelp(t target.Target, status int) bool {
 // Choose sets the way of a target, before a runner has sent any request. It does nothing if the way is known.
 func Choose(ctx context.Context, ops operation.Runner, o Options) error {
 	bed := ops.Testbed()
-	if !bed.Target.MayRewind() {
+	if !bed.Target.MayRewind() || len(bed.Replicas) == 0 { // a handler inside go test cannot start again
 		return nil
 	}
 	e := experiment{Options: o, bed: bed, ops: operation.NewChooser(bed)}

@@ -48,7 +48,7 @@ func TestEachFormOfAnAddressIsRedirected(t *testing.T) {
 		{"SMTP_HOST=h|SMTP_PORT=587", "sealed: true", "SMTP_HOST=via|SMTP_PORT=1"},
 		{"APP_HOST=localhost|APP_PORT=7|APP_NAME=a|RABBITMQ_VHOST=a|POSTGRES_HOST_AUTH_METHOD=trust|A=http://h", "", ""},
 		{"A=redis://localhost|REDIS_HOST=127.0.0.1|B=redis://h", "allow: [A, h]", ""},
-		{"A=redis://h|B=postgres://h/a", evidence, "B=<url>"},
+		{"A=redis://h|B=postgres://h/a", evidence, "A=redis://via:1|B=<url>"},
 	} {
 		dir := folderWith(t, map[string]string{
 			".env": c.dotenv, ".env.production": "LIVE=redis://live", "requirements.txt": "asyncpg",

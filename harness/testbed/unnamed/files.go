@@ -1,6 +1,7 @@
 package unnamed
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -53,10 +54,15 @@ func WhyFilesChange(t target.Target) string {
 // WhyFilesAtRisk is WhyFilesChange, unless the target file accepts that with sealed: false or allow: [.]. Such a
 // service must not start before the user has agreed.
 func WhyFilesAtRisk(t target.Target) string {
-	if !t.WantsSeal() || t.Running() || t.PathArgument() == "" || declinesView(t) {
+	if !t.WantsSeal() || t.Running() || t.PathArgument() == "" || declinesView(t) || CannotBeCovered(t) {
 		return ""
 	}
 	return WhyFilesChange(t)
+}
+
+// CannotBeCovered reports whether a sealed service lies in a folder that can have no view. It does not start at all.
+func CannotBeCovered(t target.Target) bool {
+	return Network(t).Sealed && errors.As(view.Available(t.WorkDir(), AllowedFiles(t.WorkDir(), t.Allow)), new(view.Uncovered))
 }
 
 func whyNoViewOf(dir string, allow []string) string {

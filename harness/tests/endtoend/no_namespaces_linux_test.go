@@ -60,7 +60,7 @@ func expectWithoutNamespaces(t *testing.T, limit func() error, cmd *exec.Cmd, ou
 // inVariable is a target file without a version, whose service takes the path of its database from a variable.
 const inVariable = `start: {command: [python3, app.py]}
 stores: {DB: sqlite}
-schema: {sql: "CREATE TABLE orders (id integer PRIMARY KEY, key text)"}
+schema: {command: [python3, -c, "import os, sqlite3; sqlite3.connect(os.environ['DB']).execute('CREATE TABLE orders (id integer PRIMARY KEY, key text)')"]}
 allow: [./signs]
 request: {path: /orders}
 `

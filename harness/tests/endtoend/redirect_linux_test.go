@@ -88,10 +88,10 @@ func TestADestructiveMigrationLeavesTheDevelopersRunningStoresUnchanged(t *testi
 		{"unsealed", one, nil, curlWithMigration(migrate, "--sealed=false"), 0, redirected},
 		{"no namespaces", one, []string{noNamespaces}, curlWithMigration(migrate, "--downloads=false"), 0, redirected},
 		{"no filter", one, []string{noFilter}, curlWithMigration(migrate, "--unguarded"), 0, redirected},
-		{"no filter, two drivers, released file", both, []string{noFilter, "MISTAKE=1"}, []string{"old.yaml"}, 1, "connects to PostgreSQL at"},
+		{"no filter, two drivers, a file without the seal", both, []string{noFilter, "MISTAKE=1"}, []string{"open.yaml", "--unguarded"}, 1, "connects to PostgreSQL at"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			dir := partsProject(t, map[string]string{".env": dotenv, "package.json": c.manifest, "old.yaml": ordersFile + ordersReset})
+			dir := partsProject(t, map[string]string{".env": dotenv, "package.json": c.manifest, "open.yaml": ordersFile + ordersReset + "sealed: false"})
 			env := append(slices.Clone(c.env), "TMPDIR="+newBelongings(t).temp)
 			output, exit := runIn(t, dir, env, append([]string{"test", "--only", "explore", "--time", "1h"}, c.args...)...)
 			if t.Log(output); exit != c.exit || !strings.Contains(output, c.says) {

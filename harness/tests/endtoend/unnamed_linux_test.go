@@ -40,7 +40,7 @@ func (p project) run(t *testing.T, addr, socket string) (dir string) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	for name, text := range map[string]string{
-		"idemstorm.yaml": ordersFile + p.file, ".env": p.dotenv, "line": "curl localhost/orders -H Idempotency-Key:1 -d a=1",
+		"idemstorm.yaml": ordersFile + "sealed: false\n" + p.file, ".env": p.dotenv, "line": "curl localhost/orders -H Idempotency-Key:1 -d a=1",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(fill(text)), 0o644); err != nil {
 			t.Fatal(err)
@@ -112,18 +112,13 @@ func TestTheDevelopersStoresAreNotReached(t *testing.T) {
 	}
 }
 
-func TestAStoreIsReachedIfTheFileAllowsItOrHasEvidence(t *testing.T) {
+func TestAStoreIsReachedOnlyIfTheFileAllowsIt(t *testing.T) {
 	t.Parallel()
-	const redis = "REDIS_URL=redis://ADDR"
-	for _, p := range []project{
-		{ordersTable + "allow: [REDIS_URL]", "", redis, "target check", 0, nil},
-		{ordersTable + "evidence: {executions: 'SELECT id, idem_key AS key FROM orders'}", "", redis, "target check", 0, []string{
-			"warning: REDIS_URL in the environment names Redis at ADDR", "not checked: what the service sends to Redis at ADDR",
-		}},
-	} {
+	for line, allowed := range map[string]bool{"allow: [REDIS_URL]": true, "evidence: {executions: 'SELECT id, idem_key AS key FROM orders'}": false} {
 		addr, reached := ownStore(t, "tcp", "127.0.0.1:0")
-		if p.run(t, addr, ""); !reached() {
-			t.Errorf("the store was not reached with %s", p.file)
+		exit := map[bool]int{false: verdict.ExitInconclusive}[allowed]
+		if (project{ordersTable + line, "", "REDIS_URL=redis://ADDR", "target check", exit, nil}).run(t, addr, ""); reached() != allowed {
+			t.Errorf("with %s, the store was reached: %v", line, !allowed)
 		}
 	}
 }
@@ -132,7 +127,7 @@ func TestWithoutTheFilterTheFirstLookStopsTheTest(t *testing.T) {
 	t.Parallel()
 	store := httptest.NewServer(nil) // keeps a connection open
 	defer store.Close()
-	project{ordersTable, "REDIS_URL=redis://ADDR", "OVERRIDE=1 IDEMSTORM_NO_SECCOMP=1", "test", verdict.ExitUsage, []string{
+	project{ordersTable, "REDIS_URL=redis://ADDR", "OVERRIDE=1 IDEMSTORM_NO_SECCOMP=1", "test --unguarded", verdict.ExitUsage, []string{
 		"The service connected to Redis at ADDR",
 	}}.run(t, store.Listener.Addr().String(), "")
 }

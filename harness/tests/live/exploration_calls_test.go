@@ -103,14 +103,10 @@ func TestCallsThatMustHappenOnceAreCounted(t *testing.T) {
 		t.Errorf("%s: %+v", twice.Sentence(), s)
 	}
 
-	for _, c := range []struct{ once, open string }{
-		{"", "does not say whether the calls POST /v1/charges at PROVIDER_URL may be repeated"},
-		{"\n    once: [POST /charges]", "no call was made"},
-	} {
-		got := explored("intent-first", c.once)
-		if got.Complete || !slices.ContainsFunc(got.Open, func(why string) bool { return strings.Contains(why, c.open) }) {
-			t.Errorf("%q: %s: %q", c.once, got.Sentence(), got.Open)
-		}
+	clean(t, explored("intent-first", "")) // a call that the file does not name is compared like any effect
+	got := explored("intent-first", "\n    once: [POST /charges]")
+	if got.Complete || !slices.ContainsFunc(got.Open, func(why string) bool { return strings.Contains(why, "no call was made") }) {
+		t.Errorf("%s: %q", got.Sentence(), got.Open)
 	}
 }
 

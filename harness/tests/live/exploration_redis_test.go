@@ -80,7 +80,8 @@ func TestARequestMayWaitForALockAndGiveUpWhenItIsLost(t *testing.T) {
 func TestAServiceWithoutASQLDatabaseIsExplored(t *testing.T) {
 	t.Parallel()
 	inRedis := func(claim string) target.Target {
-		return targetOf(t, "testdata/locks/redis.yaml", "./locks", built(t, "locks"), "lock-that-stays", claim)
+		return targetOf(t, "testdata/locks/redis.yaml", "./locks", built(t, "locks"), "lock-that-stays", claim,
+			"request:", "answers: {in_flight: [409]}\nrecovers_within: 3s\nrequest:")
 	}
 	clean(t, searchService(t, rig.Options{Target: inRedis("lock-that-stays")}, true))
 	got := searchService(t, rig.Options{Target: inRedis("get-then-set")}, true)

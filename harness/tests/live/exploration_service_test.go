@@ -264,7 +264,7 @@ func TestAServiceWhoseRequestsMeetInRedisIsNotClean(t *testing.T) {
 		"after a statement":   {"[./orders, -mode, race-in-redis]", 0, []string{"connected to " + named, "reduction: true", "idemstorm run race --target"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			target := orders(t, inTransaction, c.way, "port_env: SHOP_PORT", env, "auth:", "answers: {in_flight: [409]}\nauth:")
+			target := orders(t, inTransaction, c.way, "port_env: SHOP_PORT", env, "auth:", "answers: {in_flight: [409]}\nsealed: false\nallow: [SHOP_REDIS]\nauth:")
 			got := searchService(t, rig.Options{Target: target, Quiet: quietFor}, true)
 			if got.Exit() != 5 || got.Violating > 0 || got.Schedules == 0 || len(got.Unseen) < c.unseen {
 				t.Errorf("%s: %s, unseen %+v", got.Sentence(), got.Claim(), got.Unseen)
@@ -291,7 +291,7 @@ func TestAWrongTargetFileIsRefusedBeforeTheSearch(t *testing.T) {
 		{"a rule that is broken from the beginning", []string{"evidence:", "always: {no-order: SELECT count(*) FROM shop_orders}\nevidence:"}, []string{"always.no-order: returns a row before the first request: count 0"}},
 		{"rows of another table", []string{"id, request_key AS key, item, quantity FROM shop_orders", "1 AS id, 'x' AS key"}, []string{"evidence.executions: shows 0 rows"}},
 		{"a request that is refused", []string{"X-Tenant: acme", "X-Tenant: other"}, []string{"request: POST /orders was answered 400", "auth"}},
-		{"the wrong variable for the port", []string{"SHOP_PORT", "PORT"}, []string{"start.command: the server listens on port ", "which it got as PORT", "{{port}}"}},
+		{"the wrong variable for the port", []string{"SHOP_PORT", "PORT", "auth:", "sealed: false\nauth:"}, []string{"start.command: the server listens on port ", "which it got as PORT", "{{port}}"}},
 		{"a schema that is not there", []string{"{file: schema.sql}", "{file: shcema.sql}"}, []string{"schema.file: ", "the path starts in the directory of the target file"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -17,10 +17,10 @@ const refusesOtherBodies = "other_body: '{\"cents\": 5}'\nanswers: {mismatch: [4
 
 func TestACorrectServicePassesEveryStage(t *testing.T) {
 	t.Parallel()
-	const allStages = "version: 6\nstores: {ROWS: memory}\n" // later versions have a short test
-	got := test(t, load(t, allStages+orders+refusesOtherBodies+"lock_lifetime: none\n", "MISTAKE: none"))
+	all := []string{"check", "explore", "answers", "variations", "race", "crash-points", "mismatch", "storm", "outage", "crash"}
+	got := test(t, load(t, "stores: {ROWS: memory}\n"+orders+refusesOtherBodies+"lock_lifetime: none\n", "MISTAKE: none"), all[1:]...)
 	got.wants(t, verdict.ExitHeld)
-	for _, name := range []string{"check", "explore", "answers", "variations", "race", "crash-points", "mismatch", "storm", "outage", "crash"} {
+	for _, name := range all {
 		got.stage(t, name)
 	}
 }

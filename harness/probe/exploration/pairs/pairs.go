@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
@@ -26,9 +25,6 @@ func (x *Pairs) Open(ctx context.Context) error {
 // openTogether takes control of the proxies and prepares the requests.
 func (x *Pairs) openTogether(ctx context.Context) error {
 	x.Judge, x.Opening = &explore.Judge{}, nil
-	if _, err := service.ReadAlwaysAtStart(ctx, x.Bed.EvidenceDSN(), x.Bed.Target); err != nil {
-		return err
-	}
 	if !x.Bed.Target.HasSchema() && !x.Resumes() { // the service may create its tables at the first request
 		if err := x.AskOnce(ctx); err != nil {
 			return err

@@ -47,7 +47,7 @@ func Open(ctx context.Context, o Options, open Opener) (*Rig, error) {
 func ForDuplicates(ctx context.Context, x *Rig) error {
 	return inTurn(
 		ctx,
-		x.prepare,   // the tables exist, and the team's own queries return no row yet
+		x.prepare,   // the tables exist
 		x.OpenStage, // takes control of the proxies, so that every statement can be held
 		x.openJudge, // prepares the reading of the evidence
 		x.warm,      // opens all connections, and checks the target file
@@ -114,6 +114,9 @@ func (x *Rig) start(ctx context.Context) error {
 	})
 	x.Endpoint, _ = x.Bed.Target.Endpoint(o.Endpoint)
 	x.Headers = func(user int64) map[string]string { return x.Bed.Accounts.Users[user-1].Headers }
+	if _, err := service.ReadAlwaysAtStart(ctx, x.Bed.EvidenceDSN(), x.Bed.Target); err != nil {
+		return err
+	}
 	if err := x.chooseWay(ctx); err != nil {
 		return err
 	}
@@ -138,11 +141,8 @@ func (x *Rig) chooseWay(ctx context.Context) error {
 	return nil
 }
 
-// prepare runs the queries that must never return a row, and lets a service create its tables that does so at the first request.
+// prepare lets a service create its tables that does so at the first request.
 func (x *Rig) prepare(ctx context.Context) error {
-	if _, err := service.ReadAlwaysAtStart(ctx, x.Bed.EvidenceDSN(), x.Bed.Target); err != nil {
-		return err
-	}
 	if x.Lease.Used && (x.IsShort() || x.Opts.explored != nil && !x.Lease.Reloaded) { // it has had its first request
 		return nil
 	}

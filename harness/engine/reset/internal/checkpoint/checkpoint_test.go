@@ -72,7 +72,7 @@ func TestALaterStoreBecomesEmptyUnlessItIsTheUsers(t *testing.T) {
 }
 
 func TestWithoutAViewOnlyTheDataDirIsRewound(t *testing.T) {
-	bed, run := prepare(t, t.TempDir(), "version: 6")
+	bed, run := prepare(t, t.TempDir(), "sealed: false")
 	run(`echo 5 >$1/stock`)
 	c := take(t, bed)
 	run(`echo 4 >$1/stock; touch $1/new; echo mine >real`)

@@ -54,7 +54,7 @@ func TestATestBeginsAgainWithAStoreThatIsFoundLate(t *testing.T) {
 			}
 			var told, ended []string
 			test, err := New(Options{
-				Target: described, File: file, Out: dir, Tell: withoutTiers(&told),
+				Target: described, File: file, Out: dir, Tell: func(line string) { told = append(told, line) },
 				Ended: func(sofar reports.Combined) error {
 					ended = append(ended, sofar.Stages[len(sofar.Stages)-1].Name)
 					return nil
@@ -65,8 +65,10 @@ func TestATestBeginsAgainWithAStoreThatIsFoundLate(t *testing.T) {
 			}
 			var got reports.Combined
 			synctest.Test(t, func(t *testing.T) { got, err = test.Run(t.Context()) })
-			if rounds != c.rounds || len(told) != c.rounds-1 || !strings.Contains(told[0], `Wrote stores: {"cache:7000": redis}`) {
-				t.Errorf("%d rounds, and it told %q", rounds, told)
+			written, _ := os.ReadFile(file)
+			isTold := strings.Contains(strings.Join(told, "\n"), "Redis at cache:7001: a throwaway server answers")
+			if rounds != c.rounds || !isTold || !strings.Contains(string(written), `"cache:7001": redis`) {
+				t.Errorf("%d rounds, and it told %q, and wrote\n%s", rounds, told, written)
 			}
 			if c.fails != "" {
 				if err == nil || !strings.Contains(err.Error(), c.fails) || got.Exit() == verdict.ExitHeld {

@@ -66,7 +66,7 @@ func TestALateGeneratorPutsOnlyLatenciesInDoubt(t *testing.T) {
 			}
 			for n := range 20 { // enough samples for a median
 				other := s.order(fmt.Sprintf("00000000-0000-4000-8000-%012d", 100+n), "r")
-				s.ask(other, 0, 10, contract.AnswerFresh)
+				s.ask(other, 10, 10, contract.AnswerFresh) // it was due at 0, and the service took no time
 				s.execute(other)
 			}
 			s.set.Records, s.set.Counters = nil, nil

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/provider/webhook"
-
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/provider/webhook"
 )
 
 // Request is the request under test. Path and body may contain placeholders; see bodyFields.
@@ -251,6 +250,18 @@ func (t Target) requestsUse(placeholder string) bool {
 		}
 	}
 	return false
+}
+
+// AlwaysSendsUnique reports whether each request that may be executed has {{unique}}.
+func (t Target) AlwaysSendsUnique() bool {
+	for _, e := range t.endpoints {
+		for kind, body := range e.bodies {
+			if kind != Refused && kind != Failing && !body.uses("unique") && !e.path.uses("unique") {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // route describes the endpoint for the contract.

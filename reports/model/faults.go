@@ -71,8 +71,13 @@ func (f FaultRow) Errors() string {
 	return wording.Duration(f.Back)
 }
 
-// ExecutedTwice is a count, or a dash where it was not judged.
-func (f FaultRow) ExecutedTwice() string { return known(f.Twice) }
+// ExecutedTwice is a count, or a dash where it was not judged. Keys that may run twice follow it.
+func (f FaultRow) ExecutedTwice() string {
+	if f.FailedOpen > 0 {
+		return known(f.Twice) + " + " + wording.Count(f.FailedOpen) + " fail-open"
+	}
+	return known(f.Twice)
+}
 
 // AckedAndLost is a count, or a dash where it was not judged.
 func (f FaultRow) AckedAndLost() string { return known(f.Lost) }

@@ -15,7 +15,11 @@ func GateSentence(g verdict.Gate) string {
 	samples := wording.Plural(g.Samples, "sample", "samples")
 	switch {
 	case g.Errors != nil:
-		return g.Name + " are " + GateValue(g) + " (" + wording.Count(g.Errors.Count) + " of " + wording.Plural(g.Samples, "request", "requests") + ")" + limit
+		counts := wording.Count(g.Errors.Count) + " of " + wording.Plural(g.Samples, "request", "requests")
+		for _, status := range g.Errors.Refusals {
+			counts += "; refused with " + strconv.Itoa(status)
+		}
+		return g.Name + " are " + GateValue(g) + " (" + counts + ")" + limit
 	case g.Value == 0 && g.Status == result.Violated:
 		return g.Name + " is above " + GateLimit(g)
 	}

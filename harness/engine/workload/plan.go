@@ -20,7 +20,7 @@ type Input struct {
 	Salt     target.KeyBytes // changes all keys, for a service that has seen those of the seed before; zero changes nothing
 	Saved    target.Saved    // by setup requests, for all that KeysWithUser returns
 
-	needs   func(target.Sender) // is called for each request that is rendered; may be nil
+	needs func(target.Sender) // is called for each request that is rendered; may be nil
 }
 
 // KeysWithUser are the keys of a plan with their users, each once. Their setup requests must be sent before the plan is built, because it holds the values

@@ -68,6 +68,9 @@ type Contract struct {
 	// StaleLooksFailed says that the answer which frees an abandoned key may be the same as the answer to a failed key.
 	StaleLooksFailed bool `json:"stale_looks_failed,omitempty"`
 
+	// TiersByWork says that an outage of the key store is judged by what is executed, whatever the refusals look like.
+	TiersByWork bool `json:"tiers_by_work,omitempty"`
+
 	// The target file has no key, or no users, so reports speak of none.
 	NoKeys  bool `json:"no_keys,omitempty"`
 	NoUsers bool `json:"no_users,omitempty"`

@@ -57,7 +57,12 @@ func (d Spec) Contract() Contract {
 	} else {
 		c.Answers = d.Profile.answers()
 		c.StaleLooksFailed = d.Profile.Name == profileADR0138.Name // only the bundled server adds a reason
-		for _, id := range []string{"legal-transitions", "malformed-rejected", "scope-isolated", "fail-closed", "fail-open"} {
+		c.TiersByWork = d.Profile.Name == profileADR0138.Name && d.Profile.Row(StoreUnreachable).Does == Refuses
+		unstated := []string{"legal-transitions", "malformed-rejected", "scope-isolated"}
+		if !c.TiersByWork {
+			unstated = append(unstated, "fail-closed", "fail-open")
+		}
+		for _, id := range unstated {
 			c.Unstated[id] = "the answers to each situation are judged one by one instead"
 		}
 	}

@@ -65,6 +65,8 @@ type FaultCounts struct {
 	Count   int64  `json:"count,omitempty"`   // violations
 	Missing int64  `json:"missing,omitempty"` // of Count: acknowledged results that are missing; only of acked-durable
 	Example string `json:"example,omitempty"` // the sentence of one violation
+	// FailedOpen keys ran more than once, as their route may without its key store. They are not in Count.
+	FailedOpen int64 `json:"failed_open,omitempty"`
 }
 
 // MaxViolations bounds the counterexamples kept for one invariant. Count counts all of them.
@@ -88,8 +90,9 @@ type Gate struct {
 
 // GateErrors are the figures of a limit on errors.
 type GateErrors struct {
-	Count int64   `json:"count"` // among the samples of the gate
-	Limit float64 `json:"limit"` // as a share: 0.01 is 1 %
+	Refusals []int   `json:"refusals,omitempty"` // the statuses of those that are refusals, such as 401
+	Count    int64   `json:"count"`              // among the samples of the gate
+	Limit    float64 `json:"limit"`              // as a share: 0.01 is 1 %
 }
 
 // Verdict is the judgement of one scenario run.

@@ -32,6 +32,8 @@ type Window struct {
 	Twice *int64 `json:"executed_twice"` // keys executed more than once; nil if that was not judged
 	Lost  *int64 `json:"acked_and_lost"` // keys acknowledged whose result is missing or incomplete; nil if that was not judged
 	Stuck *int64 `json:"stuck"`          // operations that did not settle in time; nil if that was not judged
+
+	FailedOpen int64 `json:"failed_open,omitempty"` // further keys that were executed more than once, on routes that fail open
 }
 
 // WindowAnswers counts the attempts of a window by their answer.

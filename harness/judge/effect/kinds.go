@@ -2,12 +2,13 @@ package effect
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/delta"
 )
 
-// One table can hold several kinds of rows, which a word in one column tells apart:
+// One table can hold several kinds of rows, which a word or a code in one column tells apart:
 //
 //	an execution:    audit_log {action: order_placed}
 //	its repetition:  audit_log {action: idempotency_replay}
@@ -28,7 +29,20 @@ type kindColumn struct {
 
 // KindOfRow names the rows of a table that have a text in a column, as a target file does.
 func KindOfRow(table, column, text string) string {
-	return table + "." + column + "=" + withWords(text)
+	return table + "." + column + "=" + kindWord(text)
+}
+
+// kindWord is a text without its ids and numbers. A whole number alone may be a code, so it stays.
+func kindWord(text string) string {
+	if isCode(text) {
+		return text
+	}
+	return withWords(text)
+}
+
+func isCode(text string) bool {
+	_, err := strconv.ParseUint(text, 10, 16)
+	return err == nil
 }
 
 // table is the name of the kind of a changed row, or else of its table.
@@ -43,8 +57,11 @@ func (k rowKinds) table(c Change) string {
 		row = c.Old
 	}
 	text, filled := delta.Flatten(row)[column.at]
-	word := withWords(text)
-	if filled && (column.ignored[word] || column.work != nil && !column.work[word]) {
+	switch word := kindWord(text); {
+	case !filled:
+	case column.ignored[withWords(text)]: // such as kind=*
+		return KindOfRow(table, column.at.String(), withWords(text))
+	case column.ignored[word] || column.work != nil && !column.work[word]:
 		return KindOfRow(table, column.at.String(), text)
 	}
 	return table

@@ -23,7 +23,10 @@ func learnKinds(f Facts) rowKinds {
 		}
 		column := f.Declared.kindsOf(table)
 		if leavesOutWork && repeated[table] > 0 && f.mayHoldKinds(table) {
-			column = column.learn(insertedInto(table, executions), insertedInto(table, repetitions))
+			// A number may also count or measure, so the profile or the file must say that there are kinds. After a
+			// rewind, each id would look like a code.
+			codes := (f.Declared.AuditsReplays || column.declared) && !f.Declared.Rewound
+			column = column.learn(insertedInto(table, executions, codes), insertedInto(table, repetitions, codes))
 		}
 		if column.declared || column.work != nil {
 			kinds[table] = column
@@ -56,7 +59,7 @@ func (d Declared) kindsOf(table string) kindColumn {
 		kinds.at = path{Column: column, Inner: strings.TrimPrefix(name, column)}
 		kinds.declared = true
 		if slices.Contains(d.NotCompared, entry) {
-			kinds.ignored[withWords(word)] = true
+			kinds.ignored[kindWord(word)] = true
 		}
 	}
 	return kinds
@@ -140,11 +143,12 @@ func (w *Window) commitsWith(table string, is func(Change) bool) bool {
 type insertion struct {
 	request *document
 	rows    []values
+	codes   bool // a whole number may be a kind
 }
 
-func insertedInto(table string, windows []*Window) (list []insertion) {
+func insertedInto(table string, windows []*Window, codes bool) (list []insertion) {
 	for _, w := range windows {
-		one := insertion{request: &document{text: w.Request}}
+		one := insertion{request: &document{text: w.Request}, codes: codes}
 		for _, c := range w.Changes {
 			if c.Old == nil && c.TableName() == table {
 				one.rows = append(one.rows, delta.Flatten(c.New))
@@ -156,15 +160,16 @@ func insertedInto(table string, windows []*Window) (list []insertion) {
 }
 
 // words lists what the rows say at a path, without their numbers and ids. It is nil unless each row has a text there
-// that is no number, no time, and no copy of a value of the request.
+// that is no number, no time, and no copy of a value of the request; or a code.
 func (in insertion) words(at path) map[string]bool {
 	words := map[string]bool{}
 	for _, row := range in.rows {
 		text, filled := row[at]
-		if !filled || at.Element || delta.Parse(text).N != nil || slices.ContainsFunc(wordsOf(text), in.request.hasMember) {
+		isWord := delta.Parse(text).N == nil && !slices.ContainsFunc(wordsOf(text), in.request.hasMember)
+		if !filled || at.Element || !isWord && !(in.codes && isCode(text)) {
 			return nil
 		}
-		words[withWords(text)] = true
+		words[kindWord(text)] = true
 	}
 	return words
 }
@@ -208,7 +213,9 @@ func (k kindColumn) learn(executions, repetitions []insertion) kindColumn {
 
 func (k kindColumn) letters() (n int) {
 	for word := range k.work {
-		n += len(word)
+		if !isCode(word) {
+			n += len(word)
+		}
 	}
 	return n
 }

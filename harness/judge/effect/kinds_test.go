@@ -87,6 +87,52 @@ func TestTheKindsOfRowsInOneTableAreJudgedApart(t *testing.T) {
 	}
 }
 
+func TestAKindMayBeANumber(t *testing.T) {
+	t.Parallel()
+	placed := part{with: func(s *service) { s.insert("audit", columns{"kind": 1, "order": s.op.order}) }}
+	replays := func(kind int) part {
+		return onReplay("audit", func(s *service) columns { return columns{"kind": kind, "order": s.op.order} })
+	}
+	for name, c := range map[string]struct {
+		parts         []part
+		profile       bool
+		ignored, want string
+	}{
+		"the profile accepts the row of a replay": {parts: []part{placed, replays(9)}, profile: true, want: "passed"},
+		"and refuses a second order row":          {parts: []part{placed, replays(1)}, profile: true, want: "failed"},
+		"also if only a race writes it":           {parts: []part{placed, replays(9), {rival: placed.with}}, profile: true, want: "failed"},
+		"the file may name the number":            {parts: []part{placed, replays(9)}, ignored: "<audit>.<kind>=9", want: "passed"},
+		"which hides no second order row":         {parts: []part{placed, replays(1)}, ignored: "<audit>.<kind>=9", want: "failed"},
+		"a stored file may name all numbers":      {parts: []part{placed, replays(9)}, ignored: "<audit>.<kind>=*", want: "passed"},
+		"a number alone shows no kinds":           {parts: []part{placed, replays(9)}, want: "asks"},
+	} {
+		for seed := range uint64(3) {
+			service, _ := compose(seed, 0, c.parts...)
+			f := service.record()
+			f.Declared.AuditsReplays = c.profile
+			f.Declared.NotCompared = strings.Fields(strings.NewReplacer("<audit>", service.name("audit"), "<kind>", service.name("kind")).Replace(c.ignored))
+			if got := outcomeOf(service.judge(f)); !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s, seed %d: got %q, want %q", name, seed, got, c.want)
+			}
+		}
+	}
+}
+
+func TestAWitnessMayHoldAValueOfTheRequestInPlaceOfItsKey(t *testing.T) {
+	t.Parallel()
+	invoice := func(key string) string { return "invoice-" + key[len(key)-8:] }
+	service, _ := compose(2, 0, part{with: func(s *service) { s.insert("invoices", columns{"number": invoice(s.op.key), "order": s.op.order}) }})
+	f := service.record()
+	witness := effect.Classify(f).Witness(1, invoice)
+	if witness == nil || witness.Table != service.name("invoices") {
+		t.Fatalf("got %+v", witness)
+	}
+	first := f.Controls[slices.IndexFunc(f.Controls, func(w effect.Window) bool { return w.Kind == effect.Fresh })]
+	if witness.Note(first.Changes); len(witness.Executions(first.Key)) != 1 || len(witness.Executions("another-request")) != 0 {
+		t.Errorf("got %+v", witness.Executions(""))
+	}
+}
+
 func TestTheRowOfAReplayCostsOneQuestion(t *testing.T) {
 	t.Parallel()
 	service, _ := compose(1, 0, audits("placed"), auditsReplays("replayed"))
@@ -123,7 +169,7 @@ func TestAWitnessCountsOnlyTheKindOfAnExecution(t *testing.T) {
 		onReplay("audit", func(s *service) columns { return keyed(s, "replayed") }))
 	f := service.record()
 	f.Declared.AuditsReplays = true
-	witness := effect.Classify(f).Witness(1)
+	witness := effect.Classify(f).Witness(1, effect.ByKey)
 	if witness == nil || witness.Table != service.name("audit") {
 		t.Fatalf("got the witness %+v", witness)
 	}

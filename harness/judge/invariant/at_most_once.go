@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/decide"
 )
 
@@ -27,13 +28,15 @@ var atMostOnce = Invariant{
 				continue
 			}
 			var several []execution // by the first source that shows more than are allowed
-			if !sc.failedOpen() {
-				for _, list := range [][]execution{sc.orderExecutions(), sc.auditExecutions()} {
-					list = withinOneLifetime(list, sc.route.TTL, ix.contract.Deadline)
-					if several == nil && len(list) > max(1, sc.lives) {
-						several = list
-					}
+			for _, list := range [][]execution{sc.orderExecutions(), sc.auditExecutions(), sc.toldExecutions()} {
+				list = withinOneLifetime(list, sc.route.TTL, ix.contract.Deadline)
+				if several == nil && len(list) > max(1, sc.lives) {
+					several = list
 				}
+			}
+			if several != nil && sc.failedOpen() {
+				several = nil
+				res.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.FailedOpen++ })
 			}
 			if several == nil && len(sc.charges) > 1 && !sc.expiring {
 				several = chargeExecutions(sc.charges)

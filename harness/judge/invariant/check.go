@@ -39,6 +39,10 @@ type Input struct {
 	Rows func() (set evidence.Set, replays *evidence.Replays, missing string)
 
 	Effects effect.Comparison // of the captured changes with the controls
+	// Controls show how repeated and refused requests are answered. NewRows reads the rows of the traffic, and may be nil.
+	Controls []effect.Window
+	NewRows  func() effect.NewRows
+	Refusing []string // the phases that have requests refused on purpose
 
 	Processes int             // how many processes the harness has watched
 	Crashes   []verdict.Crash // of these processes
@@ -93,7 +97,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Findings, results = append(v.Findings, f), append(results, res)
 		}
 	}
-	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), ix.effects.NotChecked
+	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), append(slices.Clip(ix.effects.NotChecked), ix.uncheckedFailOpen()...)
 	v.Questions, v.Ledger = ix.effects.questions, ix.effects.Ledger
 	keys := make([][]uint64, len(results)) // that each finding accuses
 	for i, res := range results {

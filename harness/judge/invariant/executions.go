@@ -17,7 +17,7 @@ type execution struct {
 	rows []source
 }
 
-// source is what shows an execution in the evidence: one of the five. It is written out only for a counterexample.
+// source is what shows an execution in the evidence: one of the six. It is written out only for a counterexample.
 type source struct {
 	order  *evidence.Order
 	audit  *evidence.Audit
@@ -25,6 +25,7 @@ type source struct {
 	call   *evidence.Call
 	named  *evidence.Execution // in another source than the first, whose name is in
 	in     string
+	told   *history.Row // see findToldRows
 }
 
 func (s source) row() history.Row {
@@ -35,6 +36,8 @@ func (s source) row() history.Row {
 		return auditRow(s.audit)
 	case s.call != nil:
 		return callRow(s.call)
+	case s.told != nil:
+		return *s.told
 	case s.named != nil:
 		r := row("evidence."+s.in, s.named.ID)
 		for name, value := range s.named.Columns {

@@ -61,6 +61,7 @@ type attempt struct {
 	proven   bool // it was answered in the time of a stated loss, and what it did is there
 	allowed  bool // a 5xx that the contract allows without a fault
 	putOff   bool // a 503 with Retry-After
+	already  bool // a final refusal that the controls got after a whole execution
 	unsafe   bool // it was answered in the time of a stated loss: what it did may be gone
 }
 
@@ -168,6 +169,7 @@ type scope struct {
 	records   []*evidence.Record
 	charges   []*evidence.Charge
 	calls     []*evidence.Call // to other services
+	told      *toldRows        // nil for most
 	disturbed bool             // overlapped a fault of any kind, with a margin, or was slow
 	outage    bool             // overlapped a fault that may have struck the key store, or the server counted it as out
 	off       bool             // overlapped a time when the middleware was switched off

@@ -16,6 +16,10 @@ var failClosed = Invariant{
 	ByFault: true,
 	judge: func(ix *index, res *checked) {
 		res.skipped = "no request that needs the key store was sent while it was down"
+		if ix.contract.TiersByWork {
+			ix.judgeWorkInOutage(res)
+			return
+		}
 		var late []*attempt
 		reached := false // a request has met the outage, and not only a time limit before its claim
 		for _, sc := range ix.scopes {
@@ -73,6 +77,32 @@ var failClosed = Invariant{
 			res.doubt = "all requests in the outage were slow, and none was refused for its key store: they may have run out of time before their claim. Run it on a less busy machine"
 		}
 	},
+}
+
+// judgeWorkInOutage is fail-closed for a service with answers of its own. Only a first success shows a fault, because a
+// replay may come from a cache.
+func (ix *index) judgeWorkInOutage(res *checked) {
+	res.hidden = res.skipped
+	for _, sc := range ix.scopes {
+		if sc.key == "" || sc.user <= 0 || !sc.hasTier(contract.TierClosed) {
+			continue
+		}
+		for i := range sc.attempts() {
+			a := &sc.attempts()[i]
+			w := ix.outageOver(a)
+			if w == nil || w.unfelt || !a.hasAnswer() {
+				continue
+			}
+			res.countCheckedIn(ix.outagesOver(a))
+			if a.answer() == contract.AnswerFresh && !sc.knownToOtherStore(a, w.began) {
+				v := sc.violation(fmt.Sprintf("%s was answered %s to operation %d during %s.", sc, a.describe(), a.op.id, w.name), a)
+				v.Harm = "A request was executed while the key store was down"
+				v.Sentence += " If its route may do that, write fails_open: true."
+				v.Expected, v.Seen = "a refusal, and no execution", a.describe()
+				res.addViolationIn(ix.outagesOver(a), v)
+			}
+		}
+	}
 }
 
 // late says whether the server took longer than its own deadline allows, with the scenario's slack; a client that hung up earlier

@@ -16,6 +16,9 @@ var failOpen = Invariant{
 	ByFault: true,
 	judge: func(ix *index, res *checked) {
 		res.skipped = "no request that can work without the key store was sent while only the key store was down"
+		if ix.contract.TiersByWork { // the service may have no such route, or keep its keys in its database
+			res.hidden = res.skipped
+		}
 		m := ix.margin()
 		var inside []*attempt
 		proceeded := false
@@ -51,8 +54,8 @@ var failOpen = Invariant{
 			// Outside of all faults, and on tier 1, where a request that lacks only its store is told so, a failure has another reason than the store.
 			failed := sc.find(func(a *attempt) bool {
 				inFault := func(w window) bool { return w.overlaps(a.sent, a.done, m) }
-				return a.answer() == contract.AnswerFailed &&
-					(!slices.ContainsFunc(ix.windows, inFault) || sc.hasTier(contract.TierClosed) && ix.outageOver(a) != nil)
+				return a.answer() == contract.AnswerFailed && (!slices.ContainsFunc(ix.windows, inFault) ||
+					!ix.contract.TiersByWork && sc.hasTier(contract.TierClosed) && ix.outageOver(a) != nil)
 			})
 			if failed != nil {
 				res.doubt = text + " Others failed that did not lack their store, so this does not show why."

@@ -42,6 +42,9 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 			row.Back, row.BackWhy = errorsBack(t.marks.between(w.replica, w.healed, next), w.healed, next)
 		}
 		row.Twice = counted(v, "at-most-once", w.id, func(f verdict.FaultCounts) int64 { return f.Count })
+		if open := counted(v, "at-most-once", w.id, func(f verdict.FaultCounts) int64 { return f.FailedOpen }); open != nil {
+			row.FailedOpen = *open
+		}
 		row.Lost = counted(v, "acked-durable", w.id, func(f verdict.FaultCounts) int64 { return f.Missing })
 		row.Stuck = counted(v, "recovers", w.id, func(f verdict.FaultCounts) int64 { return f.Count })
 		list = append(list, row)

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
@@ -11,9 +12,10 @@ const errorGateName = Undisturbed + " errors"
 
 // errorTally counts the undisturbed attempts, and the errors among them.
 type errorTally struct {
-	delay time.Duration // see Gates.Delay
-	all   errorCount
-	steps map[rampStep]errorCount
+	delay    time.Duration // see Gates.Delay
+	all      errorCount
+	refusals []int
+	steps    map[rampStep]errorCount
 }
 
 type errorCount struct{ attempts, errors int64 }
@@ -44,6 +46,9 @@ func (t *errorTally) add(s gateSample) {
 	if t.steps == nil {
 		t.steps = map[rampStep]errorCount{}
 	}
+	if s.refusal != 0 && !slices.Contains(t.refusals, s.refusal) {
+		t.refusals = append(t.refusals, s.refusal)
+	}
 	t.all, t.steps[s.step] = t.all.with(s), t.steps[s.step].with(s)
 }
 
@@ -53,7 +58,7 @@ func (t *errorTally) judge(limit float64, ramps []verdict.Ramp) verdict.Gate {
 		Name:    errorGateName,
 		Status:  t.all.status(limit),
 		Samples: t.all.attempts,
-		Errors:  &verdict.GateErrors{Count: t.all.errors, Limit: limit},
+		Errors:  &verdict.GateErrors{Count: t.all.errors, Limit: limit, Refusals: slices.Sorted(slices.Values(t.refusals))},
 		Break:   findBreak(ramps, func(step rampStep) result.Status { return t.steps[step].status(limit) }),
 	}
 	if v.Status == result.Inconclusive {

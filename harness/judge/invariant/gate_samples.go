@@ -20,7 +20,8 @@ type gateSample struct {
 	outcome           history.Outcome
 	response, service time.Duration
 	disturbed         bool // the harness may have delayed it, or made it fail
-	failed            bool // it got a 5xx, a 429 or no answer
+	failed            bool // it got a 5xx, a 429 or no answer, or an unexpected refusal
+	refusal           int  // the status, if that is why it has failed
 	timedOut          bool
 	step              rampStep
 	phaseNS           int64 // when its open loop began, as far as this attempt tells
@@ -121,7 +122,7 @@ func gateSamples(in Input, gates Gates) iter.Seq[gateSample] {
 			planned.add(&o)
 		}
 		disturbed := findDisturbances(in.Events, gates.Recovery)
-		answers := answerCache{contract: in.Contract}
+		answers, refused := answerCache{contract: in.Contract}, refusedOperations(in)
 		for e, err := range in.Events {
 			if err != nil {
 				return
@@ -136,6 +137,9 @@ func gateSamples(in Input, gates Gates) iter.Seq[gateSample] {
 				read = answers.read(received(op.controlRoute, a))
 			}
 			s := newGateSample(op, a, read, disturbed)
+			if refused[a.Op] {
+				s.failed, s.refusal = true, a.Status
+			}
 			s.step, s.phaseNS = stepOf(gates.Ramps, op), forever
 			if a.N == 1 {
 				s.phaseNS = a.IntendedNS - int64(op.due)

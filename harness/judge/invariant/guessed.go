@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
@@ -97,6 +98,12 @@ func FaultsOf(events iter.Seq2[history.Event, error]) (f Faults) {
 // connection long after its fault.
 func (f Faults) MayHaveMet(sent, done int64, isRetry bool) bool {
 	return slices.ContainsFunc(f.timeline, func(w window) bool { return done >= w.struck && (!isRetry || sent <= w.healed) })
+}
+
+// MayHaveMetOutage reports whether the key store may have been away for an attempt. A pool may hold broken connections
+// for a while.
+func (f Faults) MayHaveMetOutage(sent, done int64) bool {
+	return slices.ContainsFunc(f.timeline, func(w window) bool { return w.store && w.overlaps(sent, done, int64(time.Second)) })
 }
 
 // findGuesses reads the history again, because the index keeps no bodies.

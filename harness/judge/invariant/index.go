@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // index is the run, arranged once for all invariants.
@@ -28,6 +29,7 @@ type index struct {
 	limits    Limits
 	set       *evidence.Set
 	effects   effectVerdict
+	controls  []effect.Window // see Input
 	replays   *evidence.Replays
 	ops       pile.Of[operation] // by id, without those on shelves
 	shelved   pile.Of[int32]     // for the ids from 1 on: the place in shelves, from 1; 0 for an operation in ops
@@ -85,7 +87,7 @@ func newIndex(in Input) *index {
 		removed:      map[name]bool{}, crash: crash{safe: -1, strike: -1},
 	}
 	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]result.Question{}}
-	ix.effects = judgeEffects(in.Effects)
+	ix.effects, ix.controls = judgeEffects(in.Effects), in.Controls
 	for _, body := range in.Contract.Meanings.InProgress {
 		ix.passing[ix.bodies.hash([]byte(body))] = true
 	}
@@ -116,6 +118,7 @@ func newIndex(in Input) *index {
 	ix.markExceptions()
 	ix.splitAtCrash()
 	ix.compareReplays()
+	ix.findToldRows(in)
 	return ix
 }
 
@@ -316,6 +319,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 		ix.success = max(ix.success, a.sent)
 	}
 	a.allowed = a.status/100 == 5 && ix.contract.AllowsFailure(e.Body)
+	a.already = SaysAlreadyDone(ix.controls, sc.key, a.answer(), e)
 	a.putOff = a.status == http.StatusServiceUnavailable && e.RetryAfter != ""
 	if a.acked() {
 		a.headers = ix.headers.add(e.Headers, len(ix.scopes))

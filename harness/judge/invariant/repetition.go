@@ -1,9 +1,12 @@
 package invariant
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -42,4 +45,40 @@ func valuesOfAnswer(key, body string) map[string]string {
 		body = strings.NewReplacer(key, "", target.Token(key), "").Replace(body)
 	}
 	return serial.Lasting([]byte(body))
+}
+
+// SaysAlreadyDone reports whether an attempt got a final refusal that promises an execution. A client stops asking then.
+func SaysAlreadyDone(controls []effect.Window, key string, means contract.Answer, a *history.Attempt) bool {
+	return means == contract.AnswerRejected && AnswersLikeRepetition(controls, key, a.Status, a.Body)
+}
+
+// TrustsAlreadyDone reports whether the target file rules out that such a refusal comes from a lock that will end.
+func TrustsAlreadyDone(c contract.Contract, status int) bool {
+	return c.Refuses(contract.Repeated, status) && !c.Refuses(contract.SameInFlight, status) && c.StaleAfter == 0
+}
+
+// judgeAlreadyDone looks for the work of a key that got only errors, and then the answer of a repetition.
+func (ix *index) judgeAlreadyDone(sc *scope, res *checked) {
+	told := sc.find(func(a *attempt) bool { return a.already })
+	if told == nil || told.op.once || !sc.rulesApply() || sc.route.Evidence.Orders == 0 || ix.set.Orders == nil || sc.gone {
+		return
+	}
+	isOther := func(a *attempt) bool { return a.op.request != told.op.request || !a.already && !a.open() }
+	if sc.find((*attempt).open) == nil || sc.find(isOther) != nil {
+		return
+	}
+	if res.countCheckedIn(sc.faults); len(sc.orders) > 0 {
+		return
+	}
+	if !TrustsAlreadyDone(ix.contract, int(told.received)) {
+		res.doubt = fmt.Sprintf("operation %d has no execution, but was %s, like the repetition of a whole one. That is lost work, "+
+			"unless a lock has caused it. idemstorm test waits for such a lock", told.op.id, told.answered())
+		return
+	}
+	v := sc.violation(fmt.Sprintf("%s was %s, like the repetition of a whole execution, but the evidence shows none.", sc, told.answered()),
+		sc.find((*attempt).open), told)
+	v.Harm, v.Harms = "A retry was refused as a duplicate, but its work was lost", nameOfLoss(false)
+	v.Expected, v.Seen = "exactly 1 execution", "no execution"
+	res.addViolationIn(sc.faults, v)
+	res.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.Missing++ })
 }

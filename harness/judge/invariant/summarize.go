@@ -70,6 +70,7 @@ func (t *totals) sum() {
 func (t *totals) fill(in Input, run *verdict.Run) {
 	run.Counts, run.Timeline, run.Endpoints, run.Cases = t.counts, t.slots, t.table, counterexampleOperations(in, run.Verdict)
 	run.Faults, run.Windows = t.faults, t.faultTable(run.Verdict)
+	t.countRefusalsAsErrors(in)
 	run.Late, run.Failures = t.late, t.failures.table()
 	run.Recovery = nil // for readers of run.json from before it had windows
 	for _, w := range run.Windows {
@@ -207,18 +208,31 @@ func (t *totals) controlRoute(op int64) string {
 	return ""
 }
 
+// ending says how an attempt has ended, as reports name it, and what its answer means.
+func (t *totals) ending(a *history.Attempt) (string, contract.Reading) {
+	if a.Outcome != history.Returned {
+		return string(a.Outcome), contract.Reading{}
+	}
+	read := t.answers.read(received(t.controlRoute(a.Op), a))
+	if contract.RateLimited(a.Status, read.Answer) {
+		return "rate-limited", read
+	}
+	return cmp.Or(string(read.Answer), "unknown"), read
+}
+
+// addFailure lists an attempt, unless it has succeeded.
+func (t *totals) addFailure(a *history.Attempt, ended string, read contract.Reading, refused bool) {
+	if a.Outcome != history.Returned || a.Status >= http.StatusBadRequest || read.Status >= http.StatusBadRequest {
+		t.failures.add(a, ended, refused || IsError(a, read))
+	}
+}
+
 func (t *totals) addAttempt(a *history.Attempt) {
 	t.counts.Attempts++
-	ended := string(a.Outcome)
-	var read contract.Reading
+	ended, read := t.ending(a)
 	switch a.Outcome {
 	case history.Returned:
 		t.counts.Returned++
-		read = t.answers.read(received(t.controlRoute(a.Op), a))
-		ended = cmp.Or(string(read.Answer), "unknown")
-		if contract.RateLimited(a.Status, read.Answer) {
-			ended = "rate-limited"
-		}
 		t.counts.Answers[ended]++
 	case history.Lost:
 		t.counts.Lost++
@@ -227,9 +241,7 @@ func (t *totals) addAttempt(a *history.Attempt) {
 	case history.Cut:
 		t.counts.Cut++
 	}
-	if a.Outcome != history.Returned || a.Status >= http.StatusBadRequest || read.Status >= http.StatusBadRequest {
-		t.failures.add(a, ended, IsError(a, read))
-	}
+	t.addFailure(a, ended, read, false)
 	if a.N == 1 {
 		t.counts.Operations++
 		t.endpoints.begin(a.Op)

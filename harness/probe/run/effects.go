@@ -13,10 +13,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/journal"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/store"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
@@ -53,7 +55,7 @@ func (r *run) readControls(ctx context.Context) (err error) {
 	if does := model.OneRequest(); len(does) > 0 {
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "one " + r.Target.Words().Request, Value: strings.Join(does, ", ")})
 	}
-	if r.observer.FindWitness() != "" {
+	if r.observer.FindWitness(r.otherMarks()...) != "" {
 		r.client.Captured = r.observer.Executions
 	}
 	if e := r.Target.Evidence; e.Metrics != "" && e.By == target.ByOperation && !r.Target.Running() {
@@ -62,6 +64,15 @@ func (r *run) readControls(ctx context.Context) (err error) {
 		}
 	}
 	return ctx.Err()
+}
+
+// otherMarks has the value of {{unique}}, if each body sends it. The trials of a test change that value, and share their
+// witness with its scenarios.
+func (r *run) otherMarks() []effect.Mark {
+	if r.shared || !r.Target.AlwaysSendsUnique() {
+		return nil
+	}
+	return []effect.Mark{target.Token}
 }
 
 func (r *run) openObserver(ctx context.Context) {
@@ -108,11 +119,18 @@ func (r *run) afterTraffic(restarts bool) operation.Operation {
 	}, 0)
 }
 
-// isConvicted reports whether the saved evidence shows a lost or a repeated execution.
-func isConvicted(v verdict.Verdict) bool {
+// isConvicted reports whether the saved evidence shows a lost or a repeated execution. If totals were judged too, their
+// findings do not count, since they rest on the comparison that would be left out.
+func isConvicted(v verdict.Verdict, withTotals bool) bool {
 	return slices.ContainsFunc(v.Findings, func(f verdict.Finding) bool {
-		return f.Status == result.Violated && (f.Invariant == "at-most-once" || f.Invariant == "acked-durable")
+		return f.Status == result.Violated && (f.Invariant == "at-most-once" || f.Invariant == "acked-durable") &&
+			(!withTotals || slices.ContainsFunc(f.Violations, standsAlone))
 	})
+}
+
+// standsAlone reports whether a violation stays if the traffic is not compared.
+func standsAlone(v verdict.Violation) bool {
+	return v.Repeated || !slices.ContainsFunc(v.Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable })
 }
 
 func saveEffects(dir string, facts effect.Facts) error {
@@ -129,17 +147,24 @@ func loadEffects(dir string) (facts effect.Facts, err error) {
 	return facts, err
 }
 
-// compareEffects compares the effects in a run directory. Runs of version 1 have no such file: their evidence holds the
+// addEffects compares the effects in a run directory. Runs of version 1 have no such file: their evidence holds the
 // results of their comparisons.
-func compareEffects(dir string, run verdict.Run, declare func(*effect.Declared)) effect.Comparison {
+func addEffects(in *invariant.Input, dir string, run verdict.Run, declare func(*effect.Declared)) {
 	_, written := run.Digests[fileEffects]
 	facts, err := loadEffects(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !written:
-		return effect.Comparison{}
+		return
 	case err != nil:
-		return effect.Comparison{Missing: []string{"the captured changes could not be read: " + err.Error()}}
+		in.Effects.Missing = []string{"the captured changes could not be read: " + err.Error()}
+		return
 	}
 	declare(&facts.Declared)
-	return effect.Classify(facts).CompareRun()
+	in.Effects = effect.Classify(facts).CompareRun()
+	in.Controls = slices.DeleteFunc(slices.Clone(facts.Controls), func(w effect.Window) bool { return w.Kind == effect.Serial })
+	in.NewRows = func() effect.NewRows { // few runs need them, so they are not kept
+		facts, _ := loadEffects(dir) // it was read a moment ago
+		declare(&facts.Declared)
+		return effect.Classify(facts).NewRows()
+	}
 }

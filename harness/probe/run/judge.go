@@ -93,8 +93,14 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 			}
 			return set, replays, ""
 		},
-		Effects: compareEffects(dir, run, func(d *effect.Declared) { declare(d); guesses.DeclarePlaces(d) }), Processes: run.Processes, Crashes: run.Crashes,
+		Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
+	}
+	addEffects(&in, dir, run, func(d *effect.Declared) { declare(d); guesses.DeclarePlaces(d) })
+	for _, phase := range scenario.Workload.Phases {
+		if phase.Refused > 0 {
+			in.Refusing = append(in.Refusing, phase.Name)
+		}
 	}
 	if slices.ContainsFunc(scenario.Faults, fault.ErasesInPhase) {
 		invariant.RaceErasure(&in)

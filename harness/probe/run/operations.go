@@ -37,10 +37,12 @@ type keyScope struct {
 // request is what became of the identical operations in a keyScope.
 type request struct {
 	id                          int64
-	name, route                 string
+	name, route, key            string
 	other                       bool // it differs from the controls by more than its body
 	attempts, refused, answered int
 	succeeded                   bool
+	metOutage                   bool  // of the key store
+	already                     int   // refusals that promise an execution
 	firstDone                   int64 // when its first attempt ended
 	heard
 }
@@ -66,15 +68,19 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 			route, _ := r.contract.Route(q.route)
 			shown := set.Orders != nil && route.Evidence.Orders > 0
 			repeatable := at.key == "" || route.Evidence.Orders == 0 && !route.Evidence.Charge || failsOpen && !shown
+			failedOpen := route.Tier == contract.TierOpen && q.metOutage // it may lack the row of its key, too
 			s.mixed = s.mixed || q.other && q.refused < q.attempts
 			open := len(s.open)
 			switch {
 			case q.attempts == 0:
 			case q.refused == q.attempts && (successes > 0 || seen == 0 && !disturbed):
 				s.failed = append(s.failed, q.id)
-			case repeatable:
+			case repeatable, failedOpen:
 				s.open = append(s.open, slices.Repeat([]int64{q.id}, q.attempts-q.refused)...)
 			case q.succeeded && successes == 1 && (seen == 1 || !shown):
+				s.done = append(s.done, q.id)
+			case !shown && len(requests[at]) == 1 && q.already > 0 && q.already == q.refused && q.refused < q.attempts:
+				q.succeeded = true
 				s.done = append(s.done, q.id)
 			case !q.succeeded && shown && seen == successes && !disturbed && q.answered == q.attempts:
 				s.failed = append(s.failed, q.id)
@@ -107,14 +113,15 @@ func (r *run) readRequests(forTotals bool) (scopes []keyScope, requests map[keyS
 		if i < 0 {
 			i = len(requests[at])
 			other := o.Route != main.Name() || o.Variation != ""
-			requests[at] = append(requests[at], &request{id: o.ID, name: o.Request, route: o.Route, other: other})
+			requests[at] = append(requests[at], &request{id: o.ID, name: o.Request, route: o.Route, key: o.Key, other: other})
 		}
 		byID[o.ID] = requests[at][i]
 	}
 	var faults invariant.Faults
-	if len(r.Scenario.Faults) > 0 && len(r.contract.Meanings.Executed) > 0 {
+	if len(r.Scenario.Faults) > 0 {
 		faults = invariant.FaultsOf(history.Scan(filepath.Join(r.Dir, FileHistory)))
 	}
+	controls := r.observer.Facts().Controls
 	for e, err := range history.Scan(filepath.Join(r.Dir, FileHistory)) {
 		if err != nil {
 			return nil, nil, err
@@ -133,6 +140,10 @@ func (r *run) readRequests(forTotals bool) (scopes []keyScope, requests map[keyS
 				q.note(&r.contract, a, read.Answer, status)
 			}
 			q.attempts++
+			q.metOutage = q.metOutage || faults.MayHaveMetOutage(a.SentNS, a.DoneNS)
+			if invariant.TrustsAlreadyDone(r.contract, a.Status) && invariant.SaysAlreadyDone(controls, q.key, read.Answer, a) {
+				q.already++
+			}
 			q.succeeded = q.succeeded || contract.Success(status)
 			if status != 0 {
 				q.answered++
@@ -147,6 +158,9 @@ func (r *run) readRequests(forTotals bool) (scopes []keyScope, requests map[keyS
 
 // mayReportFault reports whether an answer that looks like a success is known to promise no work after a fault.
 func (r *run) mayReportFault(a contract.Received) bool {
+	if len(r.contract.Meanings.Executed) == 0 {
+		return false
+	}
 	doubt := contract.DoubtAbout(&r.contract.Meanings, a)
 	return doubt != contract.NoDoubt && !doubt.AsksUser()
 }

@@ -68,8 +68,13 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		return nil
 	}
 	r.checkQuota(ctx)
+	if set.Orders == nil { // the answers may name rows of the traffic
+		if err := saveEffects(r.Dir, r.observer.Facts()); err != nil {
+			return err
+		}
+	}
 	sofar, err := judge(r.Dir, r.facts)
-	if err == nil && isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
+	if err == nil && isConvicted(sofar.Verdict, set.Orders == nil) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
 		return nil
 	}

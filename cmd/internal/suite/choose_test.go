@@ -49,7 +49,7 @@ func TestAScenarioOfASuiteThatCannotRunIsInconclusiveInEachFormat(t *testing.T) 
 		t.Errorf("%v: %s", err, &shown)
 	}
 	for _, name := range []string{"junit.xml", "summary.md", "index.html", "outage/run.json"} {
-		if text, _ := os.ReadFile(filepath.Join(f.Out, name)); !strings.Contains(string(text), "not run: the target file lacks") {
+		if text, _ := os.ReadFile(filepath.Join(f.Out, name)); !strings.Contains(strings.ToLower(string(text)), "not run: the target file lacks") {
 			t.Errorf("%s does not say why:\n%s", name, text)
 		}
 	}

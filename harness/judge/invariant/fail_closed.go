@@ -82,7 +82,9 @@ var failClosed = Invariant{
 // judgeWorkInOutage is fail-closed for a service with answers of its own. Only a first success shows a fault, because a
 // replay may come from a cache.
 func (ix *index) judgeWorkInOutage(res *checked) {
-	res.hidden = res.skipped
+	if !slices.ContainsFunc(ix.windows, func(w window) bool { return w.isOutage() && !w.unfelt }) {
+		res.hidden = res.skipped
+	}
 	for _, sc := range ix.scopes {
 		if sc.key == "" || sc.user <= 0 || !sc.hasTier(contract.TierClosed) {
 			continue

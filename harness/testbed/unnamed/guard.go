@@ -101,8 +101,8 @@ func (g *Guard) Watch() *netwatch.Watch {
 	return g.watch
 }
 
-// Stops says whether an unnamed connection may end a test. With evidence and no seal it does not: earlier releases
-// told users to write that for stores of their own.
+// Stops says whether an unnamed connection may end a test. With evidence and sealed: false it does not, because that
+// evidence may be in a store of the user.
 func (g *Guard) Stops() bool { return g != nil && g.stops }
 
 func (g *Guard) identify(p netwatch.Peer) peer.Identity {

@@ -39,8 +39,11 @@ func (p project) run(t *testing.T, addr, socket string) (dir string) {
 	if out, err := exec.Command("cp", "testdata/unnamed/server.js", postgresClient, dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	if !strings.Contains(p.file, "sealed:") {
+		p.file = "sealed: false\n" + p.file
+	}
 	for name, text := range map[string]string{
-		"idemstorm.yaml": ordersFile + "sealed: false\n" + p.file, ".env": p.dotenv, "line": "curl localhost/orders -H Idempotency-Key:1 -d a=1",
+		"idemstorm.yaml": ordersFile + p.file, ".env": p.dotenv, "line": "curl localhost/orders -H Idempotency-Key:1 -d a=1",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(fill(text)), 0o644); err != nil {
 			t.Fatal(err)
@@ -91,7 +94,7 @@ func TestTheDevelopersStoresAreNotReached(t *testing.T) {
 	for name, p := range map[string]project{
 		"another variable": {ordersTable, "DB_URL" + database, "", "target check", 0, nil},
 		"an override": {ordersTable, "DATABASE_URL" + database, "OVERRIDE=1", "run race", usage, []string{
-			"refused a connection to PostgreSQL at ADDR (probably from DATABASE_URL in .env)", "store. Write sealed: true",
+			"refused a connection to PostgreSQL at ADDR (probably from DATABASE_URL in .env)", "not the test's store",
 			"do not let .env or the code override it",
 		}},
 		"Redis in the shell": {ordersTable, "", "REDIS_URL=redis://:hunter2@ADDR", "explore", 0, []string{"connects to Redis at localhost"}},
@@ -112,13 +115,19 @@ func TestTheDevelopersStoresAreNotReached(t *testing.T) {
 	}
 }
 
-func TestAStoreIsReachedOnlyIfTheFileAllowsIt(t *testing.T) {
+func TestAStoreIsReachedIfTheFileAllowsItOrHasEvidenceAndNoSeal(t *testing.T) {
 	t.Parallel()
-	for line, allowed := range map[string]bool{"allow: [REDIS_URL]": true, "evidence: {executions: 'SELECT id, idem_key AS key FROM orders'}": false} {
+	const redis, evidence = "REDIS_URL=redis://ADDR", "evidence: {executions: 'SELECT id, idem_key AS key FROM orders'}\n"
+	for _, p := range []project{
+		{ordersTable + "allow: [REDIS_URL]", "", redis, "target check", 0, nil},
+		{ordersTable + evidence, "", redis, "target check", 0, []string{
+			"warning: REDIS_URL in the environment names Redis at ADDR", "not checked: what the service sends to Redis at ADDR",
+		}},
+		{ordersTable + evidence + "sealed: true", "", redis, "target check", verdict.ExitInconclusive, []string{"lacks a store"}},
+	} {
 		addr, reached := ownStore(t, "tcp", "127.0.0.1:0")
-		exit := map[bool]int{false: verdict.ExitInconclusive}[allowed]
-		if (project{ordersTable + line, "", "REDIS_URL=redis://ADDR", "target check", exit, nil}).run(t, addr, ""); reached() != allowed {
-			t.Errorf("with %s, the store was reached: %v", line, !allowed)
+		if p.run(t, addr, ""); reached() != (p.exit == 0) {
+			t.Errorf("with %s, the store was reached: %v", p.file, p.exit != 0)
 		}
 	}
 }
@@ -146,7 +155,7 @@ func TestNoLoadGoesToAnUnnamedProviderThatRepetitionsReach(t *testing.T) {
 	t.Parallel()
 	const asked, fewRequests = "A repeated request used ADDR", 100
 	for name, p := range map[string]project{
-		"kept alive": {ordersTable, "", "CHARGE=always BUILT_IN=PORT", "test", verdict.ExitInconclusive, []string{asked, "sealed: true"}},
+		"kept alive": {ordersTable, "", "CHARGE=always BUILT_IN=PORT", "test", verdict.ExitInconclusive, []string{asked, "write calls: {PROVIDER_URL"}},
 		"short":      {ordersTable, "", "CHARGE=always SHORT=1 BANK_URL=http://ADDR", "run race", verdict.ExitUsage, []string{asked, "calls: {BANK_URL", "allow: [BANK_URL]"}},
 		"first only": {ordersTable, "", "CHARGE=once BANK_URL=http://ADDR", "target check", 0, []string{"ADDR (probably from BANK_URL"}},
 		"allowed":    {ordersTable + "allow: ['ADDR']", "", "CHARGE=always BUILT_IN=PORT", "target check", 0, nil},

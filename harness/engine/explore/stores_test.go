@@ -69,13 +69,6 @@ func sameEnds(t *testing.T, stage *explore.Stage, fresh func(context.Context) er
 	}
 }
 
-func database(t *testing.T) string {
-	t.Helper()
-	name := "t" + strings.ReplaceAll(uuid.NewString(), "-", "")
-	must(t, cluster(t).CreateDatabase(t.Context(), name))
-	return cluster(t).DSN(name)
-}
-
 func TestTheReductionHidesNoOutcomeOfMySQL(t *testing.T) {
 	server, err := mysql.StartFrom(t.Context(), "", filepath.Join(t.TempDir(), "log"), mysql.Name)
 	must(t, err)

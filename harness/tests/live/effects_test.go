@@ -39,6 +39,13 @@ var transferModes = map[string]struct{ run, explored string }{
 	"answers-early":    {"", "acked-durable"}, // a run sees it when a commit fails
 }
 
+// transferAnswers settle the questions that some of these modes get.
+var transferAnswers = map[string]string{
+	"counts":           "not_compared: [counters.last]",
+	"counts-conflicts": "not_compared: [stats.conflicts]",
+	"answers-early":    "answers: {success: [{status: 200}]}",
+}
+
 // shortRace is the scenario race with a few keys.
 func shortRace(t testing.TB) scenarios.Scenario {
 	t.Helper()
@@ -62,6 +69,9 @@ func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
 			if strings.HasPrefix(mode, "coins") {
 				changes = append(changes, "request:", "redis: {env: REDIS_URL}\nrequest:")
 			}
+			if line := transferAnswers[mode]; line != "" {
+				changes = append(changes, "request:", line+"\nrequest:")
+			}
 			service := targetOf(t, "testdata/transfers/transfers.yaml", changes...)
 			run, err := run.Run(t.Context(), explored, run.Options{Scenario: race, Target: service, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
 			if err != nil {
@@ -75,7 +85,7 @@ func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
 				}
 			}
 			if broken != want.run || want.run == "" && run.Verdict.Exit() != verdict.ExitHeld {
-				t.Errorf("the run breaks %q, want %q; %q", broken, want.run, run.Verdict.Doubts)
+				t.Errorf("the run breaks %q, want %q; %q, %+v", broken, want.run, run.Verdict.Doubts, run.Verdict.Questions)
 			}
 			x := open(t, rig.Options{Target: service, Quiet: quietFor})
 			got, err := x.Explore(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})

@@ -388,7 +388,7 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 // The answer comes before the COMMIT, which is a step like any other: if it fails, the order is gone.
 func TestACommitAfterTheAnswerIsACrashPoint(t *testing.T) {
 	t.Parallel()
-	tested := orders(t, inTransaction, "[./orders, -mode, commit-later]", "auth:", "answers: {in_flight: []}\nrecovers_within: 1s\nauth:")
+	tested := orders(t, inTransaction, "[./orders, -mode, commit-later]", "auth:", "answers: {in_flight: []}\nrecovers_within: 1s\neffects_within: 2s\nauth:")
 	got, err := open(t, rig.Options{Target: tested, Quiet: quietFor}).Crash(t.Context(), crashes.Options{Faults: []string{"cut-before"}})
 	lost := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool {
 		return strings.EqualFold(p.SQL, "commit") && p.Saw == "done" && p.Outcome.Breaks("acked-durable")

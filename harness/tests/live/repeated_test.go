@@ -44,7 +44,8 @@ request:`
 		"stock of refused":     {refuses("UPDATE stock SET pieces = pieces - 5"), verdict.ExitViolated, "refused, and each of them still changed stock.pieces by -5"},
 		"one piece of refused": {refuses("UPDATE stock SET pieces = pieces - 1"), verdict.ExitInconclusive, "refused, and each of them still changed stock.pieces by -1"},
 		"times, counts, logs": {each(`INSERT INTO \"RequestLog\" (path) VALUES ('/payments'); UPDATE members SET requests = requests + 1; UPDATE plans SET seen_at = now() + interval '30 days', last_payment_id = (SELECT coalesce(max(id), 0) FROM payments), ` +
-			`wallet = wallet || jsonb_build_object('visits', (wallet->>'visits')::int + 1, 'updated', now())`), verdict.ExitHeld, ""},
+			`wallet = wallet || jsonb_build_object('visits', (wallet->>'visits')::int + 1, 'updated', now())`), verdict.ExitInconclusive, "not_compared: [RequestLog]"},
+		"times alone": {each(`UPDATE plans SET seen_at = now() + interval '30 days', wallet = wallet || jsonb_build_object('updated', now())`), verdict.ExitHeld, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -35,5 +35,5 @@ cases:
     then:
       - {run: idemstorm check out, exit: 0, says: No harm found}
   - {name: a strict test fails it, sets: rules, with: {route: /join, flags: --strict}, exit: 1, says: always answered 500}
-  - {name: so does an older file, sets: rules, with: {route: /join, version: "5"}, exit: 1, says: always answered 500}
+  - {name: an older file gets the warning too, sets: rules, with: {route: /join, version: "5"}, exit: 0, says: [always answered 500, 5 is read as 6]}
   - {name: a warning hides no lost work, sets: rules, with: {route: /join-apart}, exit: 1, says: [Each retry got 500, <misled>]}

@@ -22,24 +22,15 @@ import (
 
 // toldMember is what the successes of one route have at one path.
 type toldMember struct {
-	tables   []string // that have a new row for each value; empty if the member is no such id
-	answers  int      // that have the member
-	values   map[string]toldValue
+	tables   []string              // that have a new row for each value; empty if the member is no such id
+	answers  int                   // that have the member
+	values   map[string]*operation // the first that got each value
 	repeated bool
 	example  [2]string // a value, and its answer
 }
 
-// toldValue is the first success that had a value.
-type toldValue struct {
-	scope *scope
-	op    *operation
-}
-
 // toldRoute has the members of the successes of one route.
-type toldRoute struct {
-	members map[delta.Path]*toldMember
-	answers int
-}
+type toldRoute map[delta.Path]*toldMember
 
 // findToldRows gives keys without rows of their own the executions that their answers name. It reads the history and
 // the changes again, so it does that only for routes where a key may need it.
@@ -47,10 +38,10 @@ func (ix *index) findToldRows(in Input) {
 	if in.NewRows == nil || ix.set.Orders != nil || ix.set.Audits != nil {
 		return
 	}
-	routes := map[string]*toldRoute{}
+	routes := map[string]toldRoute{}
 	for _, sc := range ix.scopes {
 		if sc.canTell() && routes[sc.endpoint] == nil && (sc.failedOpen() || sc.hasDifferentSuccesses()) {
-			routes[sc.endpoint] = &toldRoute{members: map[delta.Path]*toldMember{}}
+			routes[sc.endpoint] = toldRoute{}
 		}
 	}
 	if len(routes) == 0 {
@@ -81,13 +72,12 @@ func (s *scope) hasDifferentSuccesses() bool {
 	return first != nil && s.find(func(a *attempt) bool { return a.acked() && a.op.request == first.op.request && a.body != first.body }) != nil
 }
 
-func (r *toldRoute) add(op *operation, body []byte, rows effect.NewRows) {
-	r.answers++
+func (r toldRoute) add(op *operation, body []byte, rows effect.NewRows) {
 	for at, value := range delta.Flatten(body) {
-		m := r.members[at]
+		m := r[at]
 		if m == nil {
-			m = &toldMember{values: map[string]toldValue{}}
-			r.members[at] = m
+			m = &toldMember{values: map[string]*operation{}}
+			r[at] = m
 		}
 		if m.answers++; m.values == nil {
 			continue
@@ -100,7 +90,7 @@ func (r *toldRoute) add(op *operation, body []byte, rows effect.NewRows) {
 			m.repeated = true
 			continue
 		}
-		m.values[value] = toldValue{op.scope, op}
+		m.values[value] = op
 		if op.scope.failedOpen() { // its row may be what is missing
 			continue
 		}
@@ -114,12 +104,13 @@ func (r *toldRoute) add(op *operation, body []byte, rows effect.NewRows) {
 	}
 }
 
-// id is the member that names the row of an execution; nil if there is none. Of several, most answers have it.
-func (r *toldRoute) id() (best *toldMember) {
-	for _, at := range slices.SortedFunc(maps.Keys(r.members), func(a, b delta.Path) int {
+// id is the member that names the row of an execution; nil if there is none. Of several, it takes the one that most
+// answers have.
+func (r toldRoute) id() (best *toldMember) {
+	for _, at := range slices.SortedFunc(maps.Keys(r), func(a, b delta.Path) int {
 		return cmp.Or(cmp.Compare(len(a.String()), len(b.String())), cmp.Compare(a.String(), b.String()))
 	}) {
-		if m := r.members[at]; len(m.tables) > 0 && m.repeated && !at.Element && (best == nil || m.answers > best.answers) {
+		if m := r[at]; len(m.tables) > 0 && m.repeated && !at.Element && (best == nil || m.answers > best.answers) {
 			best = m
 		}
 	}
@@ -130,16 +121,16 @@ func (r *toldRoute) id() (best *toldMember) {
 func (m *toldMember) assign(rows effect.NewRows) {
 	table := rows.Likeliest(m.tables, m.example[0], m.example[1])
 	for _, id := range slices.SortedFunc(maps.Keys(m.values), func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }) {
-		told := m.values[id]
-		sc := told.scope
+		op := m.values[id]
+		sc := op.scope
 		if sc.told == nil {
-			sc.told = &toldRows{request: told.op.request}
+			sc.told = &toldRows{request: op.request}
 		}
 		switch found, saved := rows.Row(table, id); {
-		case told.op.request != sc.told.request: // other checks judge another request under the key
+		case op.request != sc.told.request: // other checks judge another request under the key
 		case saved:
 			shown := history.Row{Table: found.Table, In: found.Table, ID: id, Fields: found.Values}
-			sc.told.executions = append(sc.told.executions, execution{op: told.op.id, id: id, rows: []source{{told: &shown}}})
+			sc.told.executions = append(sc.told.executions, execution{op: op.id, id: id, rows: []source{{told: &shown}}})
 		default:
 			sc.told.missing = fmt.Sprintf("no row %s in %s", id, table)
 		}

@@ -141,7 +141,7 @@ func (x *Rig) chooseWay(ctx context.Context) error {
 	return nil
 }
 
-// prepare lets a service create its tables that does so at the first request.
+// prepare sends a request if the service may create its tables only then.
 func (x *Rig) prepare(ctx context.Context) error {
 	if x.Lease.Used && (x.IsShort() || x.Opts.explored != nil && !x.Lease.Reloaded) { // it has had its first request
 		return nil

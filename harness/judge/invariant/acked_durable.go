@@ -24,9 +24,7 @@ var ackedDurable = Invariant{
 		lateJobs := 0
 		for _, sc := range ix.lives {
 			ix.judgeAlreadyDone(sc, res)
-			if sc.told != nil && sc.told.missing != "" {
-				sc.missing(nil, sc.told.missing, res)
-			}
+			ix.judgeFailedOpen(sc, res)
 			if sc.route == nil || sc.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone) == nil {
 				continue
 			}

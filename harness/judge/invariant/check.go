@@ -97,7 +97,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Findings, results = append(v.Findings, f), append(results, res)
 		}
 	}
-	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), append(slices.Clip(ix.effects.NotChecked), ix.uncheckedFailOpen()...)
+	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), ix.effects.NotChecked
 	v.Questions, v.Ledger = ix.effects.questions, ix.effects.Ledger
 	keys := make([][]uint64, len(results)) // that each finding accuses
 	for i, res := range results {

@@ -16,7 +16,9 @@ var failOpen = Invariant{
 	ByFault: true,
 	judge: func(ix *index, res *checked) {
 		res.skipped = "no request that can work without the key store was sent while only the key store was down"
-		if ix.contract.TiersByWork { // the service may have no such route, or keep its keys in its database
+		storeAlone := func(w window) bool { return w.isOutage() && !w.database && !w.unfelt }
+		failsOpen := func(sc *scope) bool { return sc.hasTier(contract.TierOpen) }
+		if ix.contract.TiersByWork && !(slices.ContainsFunc(ix.windows, storeAlone) && slices.ContainsFunc(ix.scopes, failsOpen)) {
 			res.hidden = res.skipped
 		}
 		m := ix.margin()

@@ -151,14 +151,15 @@ func (s *scope) toldExecutions() []execution {
 	return s.told.executions
 }
 
-// uncheckedFailOpen says so if a route has failed open, and nothing ties its rows to its keys. Totals cannot judge
-// those keys, because each attempt may have been executed.
-func (ix *index) uncheckedFailOpen() (lines []string) {
-	for _, sc := range ix.scopes {
-		if ix.effects.Declared.NoEvidence && ix.set.Orders == nil && sc.hasTier(contract.TierOpen) && sc.failedOpen() && sc.told == nil &&
-			sc.find((*attempt).acked) != nil {
-			lines = addLine(lines, "the work of "+sc.endpoint+" while its key store was away, because no row or answer ties it to its key")
-		}
+// judgeFailedOpen looks for the work of a key that may have gone on without its key store. Totals cannot judge such a key,
+// because each of its attempts may have been executed.
+func (ix *index) judgeFailedOpen(sc *scope, res *checked) {
+	switch {
+	case sc.told != nil && sc.told.missing != "":
+		sc.missing(nil, sc.told.missing, res)
+	case sc.told == nil && ix.effects.Declared.NoEvidence && ix.set.Orders == nil &&
+		sc.hasTier(contract.TierOpen) && sc.failedOpen() && sc.find((*attempt).acked) != nil:
+		res.doubt = "no row or answer ties the work of " + sc.endpoint + " to its key, so work that is lost while its key store is away " +
+			"cannot be seen. Write evidence.executions"
 	}
-	return lines
 }

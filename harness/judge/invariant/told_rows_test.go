@@ -127,3 +127,12 @@ func TestARouteThatFailsOpenMayRunTwiceOnlyWhileItsStoreIsAway(t *testing.T) {
 		}
 	}
 }
+
+func TestARouteThatFailsOpenDoesNotPassWithoutALookAtItsWork(t *testing.T) {
+	s := newKeyless(1)
+	s.fault(storePath, 10_000, 11_000)
+	s.ask(s.op(k1, 4, "checkout", "r"), 10_500, 10_505, contract.AnswerFresh) // its answer names no row
+	if f := findingOf(s.judge().Verdict, "acked-durable"); f.Status != result.Inconclusive || !strings.Contains(f.Why, "evidence.executions") {
+		t.Errorf("%+v", f)
+	}
+}

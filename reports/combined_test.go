@@ -25,12 +25,12 @@ func TestACombinedVerdictPassesOnlyIfEveryStageFinished(t *testing.T) {
 	raced := racedResult()
 	raced.Open = nil
 	race := Stage{Name: "orders", Orders: &raced}
-	accept := func(check string, stages ...string) []target.Accepted {
-		return []target.Accepted{{Checks: []string{check}, Stages: stages, Reason: "known"}}
+	accept := func(check string, stages ...string) []result.Accepted {
+		return []result.Accepted{{Checks: []string{check}, Stages: stages, Reason: "known"}}
 	}
 	for name, c := range map[string]struct {
 		stage  Stage
-		accept []target.Accepted
+		accept []result.Accepted
 		exit   int
 	}{
 		"passed":                 {Stage{Orders: new(orderedResult())}, nil, 0},

@@ -58,7 +58,7 @@ func TestTheFindingOfAPairStandsAtBothRoutesUnlessItIsAccepted(t *testing.T) {
 	page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 	wantParts(t, string(page), "At once with "+hold, "At once with "+sell)
 
-	c.Accept = []target.Accepted{{Checks: []string{"serializable"}, Routes: []string{hold}, Reason: "known"}}
+	c.Accept = []result.Accepted{{Checks: []string{"serializable"}, Routes: []string{hold}, Reason: "known"}}
 	wantParts(t, verdictOf(t, c), "✓ "+sell+" passed")
 }
 

@@ -150,7 +150,7 @@ func TestAnUnconfirmedViolationIsNeverNoViolation(t *testing.T) {
 func TestATierHasOneLine(t *testing.T) {
 	api := ofTiers(tiered("POST /a", 6), tiered("POST /b", 2), failedRoute("POST /c"), askingRoute("POST /d"), unconfirmedRoute("POST /e"))
 	accepted := ofTiers(failedRoute(""))
-	accepted.Accept = []target.Accepted{{Checks: []string{"at-most-once"}, Reason: "known"}}
+	accepted.Accept = []result.Accepted{{Checks: []string{"at-most-once"}, Reason: "known"}}
 	keyless := ofTiers(tiered("POST /a", 6))
 	keyless.Stages[0].Repeats = []string{"orders"}
 	for _, c := range []struct {

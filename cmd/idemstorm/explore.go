@@ -124,6 +124,7 @@ a check could not finish.`,
 	flags.StringVar(&f.Out, "out", "", "directory for report.html, result.json and schedule.json (default: none)")
 	flags.IntVar(&f.Workers, "workers", 0, "share the schedules among this many processes, each with servers of its own (default: this process runs them all)")
 	flags.StringVar(&f.Queue, "queue", "", "share the schedules among the workers of this PostgreSQL database, see idemstorm worker (default: none)")
+	addStrictFlag(cmd, &f.Strict)
 	flags.BoolVar(&f.JSON, "json", false, "print the result as JSON")
 	flags.BoolVar(&f.Quiet, "quiet", false, "show no progress, and print the result in one line")
 	return cmd

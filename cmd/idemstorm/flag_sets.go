@@ -34,3 +34,7 @@ func addOwnHostsFlag(cmd *cobra.Command, t *targetfile.Selection) {
 func addUnguardedFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&targetfile.Unguarded, "unguarded", false, "agree once to run the service where nothing protects your stores or files, as on macOS")
 }
+
+func addStrictFlag(cmd *cobra.Command, strict *bool) {
+	cmd.Flags().BoolVar(strict, "strict", false, "fail for a warning too: a wrong answer beside right data")
+}

@@ -65,6 +65,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringVar(&f.Share, "shard", "", "send only this share of the load to a running service, such as 2/4 for share 2 of 4; then use idemstorm merge. i/4 reads the number from JOB_COMPLETION_INDEX (default: send everything)")
 	flags.Float64Var(&f.Arrivals, "rate", 0, "requests per second in phases with a fixed rate, and at the top of a ramp (default: set by the scenario)")
 	addTargetFlags(cmd, &f.Selection)
+	addStrictFlag(cmd, &f.Strict)
 	flags.BoolVar(&f.NoCanary, "no-canary", false, "with --suite: do not first check that a broken server is detected")
 	flags.BoolVar(&f.Quiet, "quiet", false, "print only the final verdict")
 	flags.BoolVarP(&f.Verbose, "verbose", "v", false, "print every invariant, counterexample and latency (default: a summary)")

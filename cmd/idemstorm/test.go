@@ -61,7 +61,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringArrayVar(&f.Data, "data", nil, dataUsage)
 	flags.DurationVar(&f.Budget, "time", 0, fmt.Sprintf("limit for the whole test (default: %.0fm for each route, and as much for a recording)", stages.RouteTime.Minutes()))
 	flags.BoolVar(&f.All, "all", false, "go on after a stage has found doubled or lost work")
-	flags.BoolVar(&f.Strict, "strict", false, "fail for a warning too: a wrong answer beside right data")
+	addStrictFlag(cmd, &f.Strict)
 	flags.BoolVar(&f.Thorough, "thorough", false, "add all storms, outages and crash points, and really wait for claims to expire")
 	flags.IntVar(&f.Parallel, "parallel", 0, "testbeds at a time (default: 1, and up to 2 for each core where their starts save time)")
 	flags.StringSliceVar(&f.Only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")

@@ -118,8 +118,5 @@ func (s Service) Exit() int {
 	for _, c := range changes {
 		o.CountLimit("regression", c.Gate.Status)
 	}
-	if len(o.Questions) > 0 { // a regression is measured against its own noise, so other doubts do not touch it
-		o.Coverage.Partial = false
-	}
 	return o.Exit()
 }

@@ -93,7 +93,7 @@ func (t *Test) whyNotStarted() string {
 
 // expectsFindings says that a stage must not stop at its first violation: an accepted one would hide the others.
 func (t *Test) expectsFindings(stage string) bool {
-	return target.AcceptsIn(t.Target.Accept, stage)
+	return result.AcceptsIn(t.Target.Accept, stage)
 }
 
 // TellOnce shows the first line about something, of whichever stage.

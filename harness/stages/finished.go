@@ -9,7 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/probe"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // finished has the stages that had a verdict before the service showed a further store, a quota or a rate limit. They
@@ -54,7 +54,7 @@ func sameExecution(then, now calibration.Calibration) bool {
 }
 
 // orFinding keeps the earlier failure of a stage that has no newer result. Beside a pass, that failure is a question.
-func (f *finished) orFinding(s combined.Stage, accepted []target.Accepted) combined.Stage {
+func (f *finished) orFinding(s combined.Stage, accepted []result.Accepted) combined.Stage {
 	at := slices.IndexFunc(f.failed, func(old combined.Stage) bool { return old.Name == s.Name })
 	switch {
 	case at < 0:

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {
@@ -36,7 +37,7 @@ func TestEachEntryThatMatchesNoRouteIsNamed(t *testing.T) {
 	o := Options{File: "shop.yaml", Tell: func(line string) { told = append(told, line) }, Target: target.Target{
 		Routes:    map[string]target.RouteSettings{"POST /a #2": {}, "POST /a paid": {}},
 		MayRepeat: []string{"POST /a"}, Untested: []string{"pair", "PUT /b"},
-		Accept: []target.Accepted{{Pair: []string{"POST /a paid", "another POST /a paid"}}, {Routes: []string{"POST /a #3"}}},
+		Accept: []result.Accepted{{Pair: []string{"POST /a paid", "another POST /a paid"}}, {Routes: []string{"POST /a #3"}}},
 	}}
 	tellUnmatched(o, all)
 	want := []string{`shop.yaml: accept: "POST /a #3"`, `shop.yaml: routes: "POST /a #2"`, `shop.yaml: untested: "PUT /b"`}

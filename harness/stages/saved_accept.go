@@ -8,7 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file judges a saved test with the harms that its target file accepts now. The entries that accept whole checks
@@ -34,20 +33,20 @@ func (r *Rejudged) acceptAs(file string) error {
 		return err
 	}
 	var now struct {
-		Accept []target.Accepted `yaml:"accept"`
+		Accept []result.Accepted `yaml:"accept"`
 	}
 	if err := specfile.Peek(file, data, &now); err != nil {
 		return err
 	}
 	then := r.Accept
-	harms := slices.DeleteFunc(now.Accept, func(a target.Accepted) bool { return !combined.HasHarms(a) })
+	harms := slices.DeleteFunc(now.Accept, func(a result.Accepted) bool { return !combined.HasHarms(a) })
 	r.Accept = append(slices.DeleteFunc(slices.Clone(then), combined.HasHarms), harms...)
 	for i := range r.Stages {
 		s, before, after := &r.Stages[i], then, r.Accept
 		if route, found := r.routeOf(*s); found {
 			before, after = combined.AcceptedAt(before, route), combined.AcceptedAt(after, route)
 		}
-		wentOn := target.AcceptsIn(before, s.Name) && slices.ContainsFunc(before, combined.HasHarms)
+		wentOn := result.AcceptsIn(before, s.Name) && slices.ContainsFunc(before, combined.HasHarms)
 		stopped := probe.Outcome{Stage: *s}.StopsAtFinding() && !wentOn && s.Exit(before) == verdict.ExitViolated
 		if stopped && s.Exit(after) != verdict.ExitViolated {
 			text := "its finding is accepted, but the stage had stopped there. Test again: " + probe.TestCommand(file)

@@ -105,7 +105,7 @@ func (t *turn) standsBeside(s setback) bool {
 }
 
 // proved has the checks by which a turn fails its route while the test goes on. With accepted findings, each harm counts.
-func (t *turn) proved(accepted []target.Accepted) (news calibration.Calibration) {
+func (t *turn) proved(accepted []result.Accepted) (news calibration.Calibration) {
 	if t.exit != verdict.ExitViolated || len(accepted) > 0 {
 		return news
 	}
@@ -119,14 +119,14 @@ func (t *turn) proved(accepted []target.Accepted) (news calibration.Calibration)
 
 // endsTest reports whether a stage has a finding after which the others are needless. Any other, such as a 400 for the
 // loser of a race, leaves open whether work is doubled or lost.
-func endsTest(accepted []target.Accepted, s combined.Stage) bool {
+func endsTest(accepted []result.Accepted, s combined.Stage) bool {
 	return slices.ContainsFunc(combined.Result{Stages: []combined.Stage{s}, Accept: accepted}.Judge().Findings, func(f combined.Finding) bool {
 		return result.Fails(f) && result.DoublesOrLoses(f.Violation)
 	})
 }
 
 // tellFinding shows the failure of a stage while the test goes on.
-func (t *turn) tellFinding(to *probe.Test, accepted []target.Accepted) {
+func (t *turn) tellFinding(to *probe.Test, accepted []result.Accepted) {
 	findings := combined.Result{Stages: []combined.Stage{t.Stage}, Accept: accepted}.Judge().Findings
 	if at := slices.IndexFunc(findings, result.Fails); at >= 0 {
 		f := findings[at]

@@ -19,7 +19,7 @@ func runThatFails(checks ...string) *verdict.Run {
 
 func TestOnlyDoubledOrLostWorkEndsATest(t *testing.T) {
 	minor, both := combined.Stage{Run: runThatFails("executed-not-refused", "recovers", "someone-succeeds")}, combined.Stage{Run: runThatFails("someone-succeeds", "at-most-once")}
-	accepted := []target.Accepted{{Checks: []string{"at-most-once"}, Reason: "known"}}
+	accepted := []result.Accepted{{Checks: []string{"at-most-once"}, Reason: "known"}}
 	if endsTest(nil, minor) || minor.Exit(nil) != verdict.ExitViolated || !endsTest(nil, both) || endsTest(accepted, both) {
 		t.Error("only doubled or lost work that is not accepted may end the test")
 	}

@@ -252,18 +252,6 @@ func (t Target) requestsUse(placeholder string) bool {
 	return false
 }
 
-// AlwaysSendsUnique reports whether each request that may be executed has {{unique}}.
-func (t Target) AlwaysSendsUnique() bool {
-	for _, e := range t.endpoints {
-		for kind, body := range e.bodies {
-			if kind != Refused && kind != Failing && !body.uses("unique") && !e.path.uses("unique") {
-				return false
-			}
-		}
-	}
-	return true
-}
-
 // route describes the endpoint for the contract.
 func (e *Endpoint) route() contract.Route {
 	method, pattern, _ := strings.Cut(e.Scope, " ")

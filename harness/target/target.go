@@ -23,6 +23,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/provider/webhook"
 	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // Target is a target file. idemstorm help target-file explains each field by an example.
@@ -103,7 +104,7 @@ type Target struct {
 
 	CAFiles []string `yaml:"ca_files"` // files of certificate authorities that the service reads, or folders with such, which Idemstorm does not find by itself
 
-	Accept []Accepted `yaml:"accept"` // known findings, for which idemstorm test does not fail
+	Accept []result.Accepted `yaml:"accept"` // known findings, for which no command fails
 
 	redactor        *redact.Redactor
 	learned         *learned

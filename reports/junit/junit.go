@@ -143,7 +143,9 @@ func findingResult(r verdict.Run, f verdict.Finding) outcome {
 	if f.Status != result.Violated {
 		return res
 	}
-	res.message = model.NewViolation(f).Sentence
+	if res.message = wording.Sentence(" ", model.NewViolation(f).Sentence, model.Tolerated(f)); !f.Fails() {
+		res.status = result.NotJudged // shown, and no failure
+	}
 	p := &terminal.Printer{Width: terminal.FileWidth}
 	for _, v := range f.Violations {
 		p.Example(model.NewExample(r, f, v))

@@ -9,16 +9,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 // sinceAccepted names the harms that are new, and those that are gone, if the target file accepts any.
-func sinceAccepted(accepted []target.Accepted, judged combined.Verdict) (lines []string) {
-	if !slices.ContainsFunc(accepted, func(a target.Accepted) bool { return len(a.Harms) > 0 }) {
+func sinceAccepted(accepted []result.Accepted, judged combined.Verdict) (lines []string) {
+	if !slices.ContainsFunc(accepted, func(a result.Accepted) bool { return len(a.Harms) > 0 }) {
 		return nil
 	}
-	describe := func(a target.Accepted) string {
+	describe := func(a result.Accepted) string {
 		return wording.Sentence(": ", strings.Join(a.Routes, ", "), strings.Join(a.Pair, " with "), strings.Join(a.Harms, ", "))
 	}
 	for _, a := range judged.New {

@@ -42,7 +42,9 @@ func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
 		}
 	}
 	for _, m := range GroupByMistake(runs...) {
-		alerts = append(alerts, newAlert(m.Finding.Invariant, wording.Sentence("\n", m.Sentence(), m.Cause()), m.Run.Target, m.Run.Reproduce))
+		a := newAlert(m.Finding.Invariant, wording.Sentence("\n", m.Sentence(), m.Cause(), Tolerated(m.Finding)), m.Run.Target, m.Run.Reproduce)
+		a.Accepted, a.Warning = m.Finding.Accepted != "", m.Finding.Warning
+		alerts = append(alerts, a)
 	}
 	return alerts
 }

@@ -121,7 +121,7 @@ func CountText(f verdict.Finding) string {
 func FindingNote(f verdict.Finding) string {
 	if f.Status == result.Violated {
 		n := max(f.Count, int64(len(f.Violations)))
-		return wording.Sentence("; ", wording.Plural(n, "counterexample", "counterexamples"), f.Why)
+		return wording.Sentence("; ", wording.Plural(n, "counterexample", "counterexamples"), f.Why, Tolerated(f))
 	}
 	return f.Why
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/reports/cause"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
@@ -91,8 +92,10 @@ func (m Mistake) Advice() string {
 	if m.refusesSameRequest() {
 		return takenForAnother
 	}
-	if m.Finding.Invariant == "at-most-once" && slices.Contains(m.Also, "zombie-fenced") {
-		return Cures["zombie-fenced"]
+	for _, id := range []string{"zombie-fenced", "fail-closed"} {
+		if m.Finding.Invariant == "at-most-once" && slices.Contains(m.Also, id) {
+			return Cures[id]
+		}
 	}
 	if m.Finding.Invariant == "at-most-once" {
 		return wording.Sentence(" ", m.Example().executedAgain(m.Run.Scenario), m.Example().OtherProcess())
@@ -311,7 +314,10 @@ func GroupByMistake(runs ...verdict.Run) (list []Mistake) {
 			if f.Status != result.Violated || partOf(run, f) != "" || crashed {
 				continue
 			}
-			i := slices.IndexFunc(list, func(m Mistake) bool { return m.Finding.Invariant == f.Invariant })
+			i := slices.IndexFunc(list, func(m Mistake) bool { return m.Finding.Invariant == f.Invariant && m.Finding.Fails() == f.Fails() })
+			if !f.Fails() {
+				severity += len(invariant.AllIDs())
+			}
 			if i < 0 {
 				i = len(list)
 				list = append(list, Mistake{Run: run, Finding: f, severity: severity})
@@ -345,7 +351,7 @@ func partOf(run verdict.Run, f verdict.Finding) string {
 				return a.Operation.Spelling == contract.Situation(strings.TrimPrefix(f.Invariant, "answer-")).Probe()
 			})
 		}
-		if f.Status == result.Violated && worse.Cause == "" && len(worse.Violations) > 0 && !slices.ContainsFunc(worse.Violations, other) {
+		if f.Status == result.Violated && worse.Fails() == f.Fails() && worse.Cause == "" && len(worse.Violations) > 0 && !slices.ContainsFunc(worse.Violations, other) {
 			return worse.Invariant
 		}
 	}

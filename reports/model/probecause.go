@@ -32,6 +32,8 @@ func (m Mistake) provenCause() string {
 	}
 	asMismatch := last.Answer == "mismatch"
 	switch {
+	case m.Example().Shared:
+		return "Requests share state, such as a variable outside the handler or an object from a pool. Keep the values of a request in that request."
 	case m.Finding.Invariant == "replay-fidelity" && answersTwoUsers(told):
 		return "Two users sent the same key, and got the same answer. Make the user a part of the key under which answers are stored."
 	case m.Finding.Invariant == "replay-fidelity" && len(told) == 2:

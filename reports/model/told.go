@@ -52,9 +52,17 @@ func (f Finding) FurtherHarm() string { return f.also }
 // Details is the sentence without what the title says.
 func (m Mistake) Details() string {
 	if e := m.Example(); e.Harm != "" && !invariant.Minor(m.Finding.Invariant) { // otherwise only the sentence names the key
-		return e.Parts.DetailsOf(m.Sentence())
+		return m.withRoute(e.Parts.DetailsOf(m.Sentence()))
 	}
-	return m.Sentence()
+	return m.withRoute(m.Sentence())
+}
+
+// withRoute names the route of a mistake in a run of several.
+func (m Mistake) withRoute(details string) string {
+	if route := m.Example().Endpoint; len(m.Run.Endpoints) > 1 && !strings.Contains(details, route) {
+		return strings.TrimSpace("On " + route + ". " + details)
+	}
+	return details
 }
 
 // detailsOf is the same for a violation whose expected and found values are not shown.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
@@ -14,6 +15,20 @@ const (
 	WordWarning  = "warning"
 	WhyWarning   = "The data are right, and only the answer is wrong. --strict fails the test for it."
 )
+
+// Tolerated says why a violation does not fail its run; "" if it does.
+func Tolerated(f verdict.Finding) string {
+	switch {
+	case f.Warning:
+		return WhyWarning
+	case f.Accepted != "":
+		return "The target file accepts it: " + f.Accepted
+	}
+	return ""
+}
+
+// Tolerated is that of its worst finding.
+func (m Mistake) Tolerated() string { return Tolerated(m.Finding) }
 
 // areWarnings reports whether some checks of a stage have only warnings.
 func areWarnings(findings []combined.Finding, checks []string) bool {

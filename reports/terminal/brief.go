@@ -49,13 +49,18 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 			" (" + wording.Plural(m.Count, "time", "times") + " in " + strings.Join(m.Scenarios, ", ") + ")"
 		p.Line("")
 		if f := m.AsFinding(); i == 0 {
-			p.paragraph(red, "✗ ", f.Harm())
+			p.heading(f, f.Harm())
 			p.explain(f, func() { p.counterexample(m.Example(), f.Data() == "") })
 		} else {
-			p.paragraph(red, "✗ ", f.Title)
+			p.heading(f, f.Title)
 			p.field("Details", m.Details())
 		}
-		p.paragraph(plain, "  Failed       ", checks)
+		if m.Finding.Warning {
+			p.field("Warning", checks+". "+model.WhyWarning)
+		} else {
+			p.paragraph(plain, "  Failed       ", checks)
+		}
+		p.field("Accepted", m.Finding.Accepted)
 		if i == 0 || m.Run.Reproduce != mistakes[0].Run.Reproduce {
 			p.Command("  Run again    ", m.Run.Reproduce)
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Options are the flags of `accept`.
@@ -107,7 +106,7 @@ func (f Options) write(out io.Writer, dir string) (stages.Rejudged, error) {
 }
 
 // acceptedEntry is one line of YAML.
-func acceptedEntry(a target.Accepted) string {
+func acceptedEntry(a result.Accepted) string {
 	var fields []string
 	list := func(name string, values []string) {
 		if len(values) > 0 {

@@ -38,7 +38,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *exploration.Exploration
 		return 0, err
 	}
 	result = service.Redact(f.Setup.Target, result)
-	result.Command = f.Command
+	result.Command, result.Terms = f.Command, f.terms()
 	if f.Out != "" {
 		if err = reports.SaveResult(f.Out, result); err == nil {
 			err = reports.SaveCrashHTML(f.Out, result)

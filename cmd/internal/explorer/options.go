@@ -9,6 +9,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/reports/progress"
@@ -32,6 +35,7 @@ type Options struct {
 	Out         string
 	Queue       string // whose workers play the schedules
 	Workers     int    // on this machine
+	Strict      bool
 	JSON, Quiet bool
 	show        *progress.Progress
 	Command     string // repeats the exploration
@@ -67,10 +71,22 @@ func (f *Options) complete() error {
 	}
 	f.Setup.FactsDir = f.Out
 	f.Search.Reduce, f.Search.Symmetry = !f.NoReduction, !f.NoReduction
+	if result.AcceptsIn(f.terms().Accept, schedule.OrdersStage) && f.Replay == "" { // a new finding may follow a known one
+		f.Search.KeepGoing, f.Search.PastMinor = true, true
+	}
 	if f.CrashPoints {
 		f.Setup = f.Setup.WithCrashLimits()
 	}
 	return errors.Join(f.Setup.Validate(), f.Crash.Validate())
+}
+
+// terms leaves out what is accepted only at some routes, unless the search is about one of those alone.
+func (f Options) terms() result.Terms {
+	t := f.Setup.Target
+	if main, found := t.Endpoint(contract.ServiceRoute); found && len(f.Setup.Together) == 0 && !f.Given("route") {
+		return t.Terms(f.Strict).At(main.Name(), main.Scope)
+	}
+	return t.Terms(f.Strict).At()
 }
 
 // checkShared refuses what only one machine can do.

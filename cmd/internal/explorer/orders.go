@@ -89,7 +89,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return 0, err
 	}
-	if ctx.Err() != nil && result.Exit() == 0 { // perhaps while one process got all requests
+	if result.Terms = f.terms(); ctx.Err() != nil && result.Exit() == 0 { // perhaps while one process got all requests
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	}
 	result = service.Redact(f.Setup.Target, result)

@@ -31,6 +31,7 @@ func explorePairs(ctx context.Context, w io.Writer, x *exploration.Exploration, 
 	var alerts []model.Alert
 	for i := range pairs.Pairs {
 		p := &pairs.Pairs[i]
+		p.Result.Terms = f.terms()
 		p.Result.Command = strings.Replace(f.Command, "--all-pairs", "--requests "+run.Quote(strings.Join(p.Endpoints, ",")), 1)
 		if f.Out != "" {
 			p.Dir = strings.Join(p.Endpoints, "+")

@@ -21,6 +21,7 @@ import (
 type Options struct {
 	targetfile.Selection
 	Suite, Variant, Strategy, Plan string
+	Strict                         bool
 	NoCanary                       bool
 	DSN, BinDir                    string
 	Replicas                       int

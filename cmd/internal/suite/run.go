@@ -138,7 +138,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			Scenario: c.Scenario, Ref: c.ref, Target: f.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
 			Duration: f.Duration, Rate: f.Arrivals, Plan: f.Plan, Pace: f.Pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
-			Bundled: f.Bundled, P99: f.Gates.p99, MaxErrors: f.Gates.maxErrors,
+			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: f.Gates.p99, MaxErrors: f.Gates.maxErrors,
 		})
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)

@@ -53,6 +53,7 @@ func New(ops operation.Runner) *Learner {
 // Request is the request of a control, with its setup done.
 type Request struct {
 	Key  string
+	Path string
 	Body string
 	Send func(context.Context) (status int, answer []byte, err error)
 

@@ -14,10 +14,14 @@ import (
 // WithClient prepares controls for the main endpoint. The server processes take turns.
 func WithClient(c *service.Client) Prepare {
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
-	user := c.Bed.Accounts.Users[0]
+	return at(c, Asked{endpoint, target.Usual}, c.Bed.Accounts.Users[0])
+}
+
+func at(c *service.Client, asked Asked, user target.Account) Prepare {
+	endpoint := asked.Endpoint
 	return func(ctx context.Context, kind effect.Kind, n int) (Request, error) {
 		key, err := c.PrepareKey(ctx, user)
-		body, sent, urls := target.Usual, key, c.Bed.URLs()
+		body, sent, urls := asked.Kind, key, c.Bed.URLs()
 		switch kind {
 		case effect.Refusal:
 			body = target.Refused
@@ -31,7 +35,7 @@ func WithClient(c *service.Client) Prepare {
 			}}, err
 		}
 		filled := endpoint.Render(body, target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})})
-		return Request{Key: key, Body: string(filled.Body), Send: func(ctx context.Context) (int, []byte, error) {
+		return Request{Key: key, Path: filled.Path, Body: string(filled.Body), Send: func(ctx context.Context) (int, []byte, error) {
 			a, err := c.AskAs(ctx, urls[n%len(urls)], endpoint, body, user, key, sent)
 			return a.Status, a.Body, err
 		}}, err

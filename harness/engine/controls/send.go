@@ -60,11 +60,16 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 	if err != nil {
 		return err
 	}
-	w := ended.Window
+	w := request.describe(ended.Window, kind, status, answer)
 	w.Changes = append(w.Changes, l.filesOfControl(ctx, kind, files)...)
-	w.Kind, w.Key, w.Request, w.Answer = kind, l.NameOf(request.Key), request.Body, string(answer)
-	w.Status = status
+	w.Key = l.NameOf(request.Key)
 	return l.keep(ctx, w, status)
+}
+
+// describe makes a control of the window of a request.
+func (r Request) describe(w effect.Window, kind effect.Kind, status int, answer []byte) effect.Window {
+	w.Kind, w.Key, w.Path, w.Request, w.Status, w.Answer = kind, r.Key, r.Path, r.Body, status, string(answer)
+	return w
 }
 
 // noteFailedJob leaves the verdict to the careful controls, if the test may have taken away the rows of that job.

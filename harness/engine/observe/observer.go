@@ -288,20 +288,20 @@ func (o *Observer) Without(ctx context.Context, do func() error) error {
 }
 
 // FindWitness looks for a table that shows the executions of each key, if the target file has no evidence. It returns
-// its name; "" for none. With several endpoints, each may write to another table. It tries other marks before the key,
-// which may stand only in the claim.
-func (o *Observer) FindWitness(others ...effect.Mark) string {
+// its name; "" for none. With several endpoints, each may write to another table.
+func (o *Observer) FindWitness() string {
 	t := o.bed.Target
 	if !o.Active() || !o.facts.Declared.NoEvidence || len(t.AllEndpoints()) > 1 || o.facts.Declared.Identical {
 		return ""
 	}
-	for _, mark := range append(slices.Clip(others), effect.ByKey) {
-		if o.witness = o.Model().Witness(max(1, t.AllEndpoints()[0].Effect.Rows), mark); o.witness != nil {
-			return o.witness.Table
-		}
+	if o.witness = o.Model().Witness(max(1, t.AllEndpoints()[0].Effect.Rows)); o.witness == nil {
+		return ""
 	}
-	return ""
+	return o.witness.Table
 }
+
+// DropWitness ends what FindWitness has begun.
+func (o *Observer) DropWitness() { o.witness = nil }
 
 // Executions lists the rows of that table in the open window: those of a key, or of all keys for "".
 func (o *Observer) Executions(ctx context.Context, key string) ([]evidence.Execution, error) {

@@ -72,6 +72,14 @@ func (w *Writer) Close() error {
 
 // Read calls use for each value of a file.
 func Read[T any](path string, use func(T)) error {
+	return ReadWhile(path, func(value T) bool {
+		use(value)
+		return true
+	})
+}
+
+// ReadWhile is Read until use returns false.
+func ReadWhile[T any](path string, use func(T) bool) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -88,8 +96,8 @@ func Read[T any](path string, use func(T)) error {
 	}
 	for err == nil {
 		var value T
-		if err = decoder.Decode(&value); err == nil {
-			use(value)
+		if err = decoder.Decode(&value); err == nil && !use(value) {
+			return nil
 		}
 	}
 	if err != io.EOF {

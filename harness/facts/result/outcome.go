@@ -22,6 +22,7 @@ const DraftedRows = "the rows of reset.sql are like real ones; Idemstorm has mad
 type Coverage struct {
 	Tested     bool     `json:"tested,omitempty"`      // at least one check had data
 	Partial    bool     `json:"partial,omitempty"`     // some of what it had to check is not known
+	Unsteady   bool     `json:"unsteady,omitempty"`    // that may have changed the figures of its limits too
 	NotChecked []string `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the exit code
 }
 
@@ -33,17 +34,18 @@ const (
 	ExitInconclusive = 5
 )
 
-// Exit is the exit code. A finding comes before a question, and a question before a latency limit, whose figures may be
-// doubtful.
+// Exit is the exit code of every verdict. A finding comes first. A limit comes before a question, unless its own figures
+// are in doubt: a service that is too slow leaves other checks open, and CI may tolerate those.
 func (o Outcome) Exit() int {
-	doubts := slices.ContainsFunc(o.Questions, func(q Question) bool { return q.Kind != TooSlow })
 	switch {
 	case slices.ContainsFunc(o.Findings, Fails):
 		return ExitFailed
-	case doubts, o.Coverage.Partial, !o.Coverage.Tested:
+	case o.Coverage.Unsteady:
 		return ExitInconclusive
-	case len(o.Questions) > 0:
+	case slices.ContainsFunc(o.Questions, func(q Question) bool { return q.Kind == TooSlow }):
 		return ExitTooSlow
+	case len(o.Questions) > 0, o.Coverage.Partial, !o.Coverage.Tested:
+		return ExitInconclusive
 	}
 	return ExitPassed
 }

@@ -55,6 +55,8 @@ type CrashResult struct {
 	Questions []result.Question `json:"questions,omitempty"` // the first lines of Open, typed
 	Ledger    result.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged
 	Network   verdict.Network   `json:"network,omitzero"`
+
+	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 }
 
 // Append adds the crash points of another actor. Its steps follow those so far.
@@ -84,7 +86,7 @@ func (r *CrashResult) SetDoubts(d verdict.Doubts) { r.Open, r.Questions = d.Open
 // Exit is the command's exit code.
 func (r CrashResult) Exit() int {
 	return result.Outcome{
-		Findings: make([]result.Finding, r.Violating+len(r.Afterwards)),
+		Findings: counted(r.Findings(), r.Violating+len(r.Afterwards)),
 		Coverage: result.Coverage{Tested: len(r.Points) > 0, Partial: len(r.Open) > 0},
 	}.Exit()
 }
@@ -93,7 +95,9 @@ func (r CrashResult) Exit() int {
 func (r CrashResult) Sentence() string { return exitWords[r.Exit()] + ": " + r.Summary() }
 
 // Summary is Sentence without its first word.
-func (r CrashResult) Summary() string {
+func (r CrashResult) Summary() string { return r.summary() + tolerated(r.Findings()) }
+
+func (r CrashResult) summary() string {
 	switch {
 	case r.Violating > 0:
 		return fmt.Sprintf("%d of %d crash points break an invariant", r.Violating, len(r.Points))

@@ -60,6 +60,8 @@ type Result struct {
 	Questions []result.Question `json:"questions,omitempty"` // the first lines of Open, typed
 	Ledger    result.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged
 	Network   verdict.Network   `json:"network,omitzero"`
+
+	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 }
 
 // Bound is the part of a search with a number of preemptions.
@@ -188,7 +190,7 @@ func AddNew[T comparable](list []T, more ...T) []T {
 // Exit is the command's exit code. A violation counts even if the search is incomplete.
 func (r Result) Exit() int {
 	return result.Outcome{
-		Findings: make([]result.Finding, r.Violating+len(r.Afterwards)),
+		Findings: counted(r.Findings(), r.Violating+len(r.Afterwards)),
 		Coverage: result.Coverage{Tested: r.Schedules > 0, Partial: !r.Complete || len(r.Open)+len(r.Unseen) > 0},
 	}.Exit()
 }
@@ -256,7 +258,9 @@ func (r Result) Claim() string {
 func (r Result) Sentence() string { return exitWords[r.Exit()] + ": " + r.Summary() }
 
 // Summary is Sentence without its first word.
-func (r Result) Summary() string {
+func (r Result) Summary() string { return r.summary() + tolerated(r.Findings()) }
+
+func (r Result) summary() string {
 	switch {
 	case r.Rounds != "" && len(r.Afterwards) > 0:
 		return "a round breaks " + r.Afterwards[0].Invariant

@@ -218,7 +218,7 @@ func (c Comparison) Exit() int {
 	}
 	return result.Outcome{
 		Findings: make([]result.Finding, broken), Questions: slices.Repeat([]result.Question{{Kind: result.TooSlow}}, slower),
-		Coverage: result.Coverage{Tested: true, Partial: unknown > 0 || c.stoppedSooner() || c.regressions(result.Inconclusive) > 0},
+		Coverage: result.Coverage{Tested: true, Unsteady: unknown > 0 || c.stoppedSooner() || c.regressions(result.Inconclusive) > 0},
 	}.Exit()
 }
 

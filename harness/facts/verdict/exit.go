@@ -17,40 +17,41 @@ const (
 	ExitInconclusive = result.ExitInconclusive
 )
 
-// Exit is the exit code for v: a violation comes before a failed gate, and that before inconclusive. A service that is too
-// slow leaves other checks open, and CI may tolerate those. Only an interrupted or damaged run stays inconclusive.
+// Exit is the exit code for v.
 func (v Verdict) Exit() int {
-	o := result.Outcome{Coverage: result.Coverage{Partial: v.Interrupted || v.Partial || len(v.Doubts) > 0}}
+	o := result.Outcome{Coverage: result.Coverage{Partial: len(v.Doubts) > 0, Unsteady: v.Interrupted || v.Partial}}
 	for _, f := range v.Findings {
+		if f.Status == result.Violated && !f.Fails() {
+			o.Coverage.Tested, o.Coverage.Partial = true, o.Coverage.Partial || f.Why != "" // what it could not decide beside that
+			continue
+		}
 		o.Count(f.Invariant, f.Status)
 	}
 	for _, g := range v.Gates {
 		o.CountLimit(g.Name, g.Status)
 	}
-	code := o.Exit()
-	if code == ExitInconclusive && v.gates(result.Violated) > 0 && !v.Interrupted && !v.Partial {
-		return ExitGate
-	}
-	return code
+	return o.Exit()
 }
 
-// Exit is the most serious code of several verdicts, in the order violated, gate, inconclusive, held. Without a verdict it is inconclusive.
+// Exit is the most serious code of several verdicts. Without a verdict it is inconclusive.
 func Exit(vs []Verdict) int {
-	if len(vs) == 0 {
-		return ExitInconclusive
-	}
 	var codes []int
 	for _, v := range vs {
 		codes = append(codes, v.Exit())
 	}
-	if slices.Contains(codes, ExitGate) && !slices.Contains(codes, ExitViolated) {
-		return ExitGate
-	}
-	return Worst(codes...)
+	o := outcomeOf(codes)
+	o.Coverage.Tested = len(vs) > 0
+	return o.Exit()
 }
 
-// Worst is the most serious of some exit codes of verdicts.
+// Worst is the most serious of some exit codes. Here, inconclusive is more serious than too slow.
 func Worst(codes ...int) int {
+	o := outcomeOf(codes)
+	o.Coverage.Unsteady = o.Coverage.Partial
+	return o.Exit()
+}
+
+func outcomeOf(codes []int) result.Outcome {
 	o := result.Outcome{Coverage: result.Coverage{Tested: true, Partial: slices.Contains(codes, ExitInconclusive)}}
 	if slices.Contains(codes, ExitViolated) {
 		o.Count("", result.Violated)
@@ -58,7 +59,7 @@ func Worst(codes ...int) int {
 	if slices.Contains(codes, ExitGate) {
 		o.CountLimit("", result.Violated)
 	}
-	return o.Exit()
+	return o
 }
 
 // Sentence is the verdict in one line.
@@ -84,6 +85,9 @@ func (v Verdict) Sentence() string {
 		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %d latency gate(s) failed", v.Scenario, judged, slow)
 	}
 	held := fmt.Sprintf("%s: PASSED: all %d judged invariants passed", v.Scenario, judged)
+	if n := v.count(result.Violated); n > 0 {
+		held = fmt.Sprintf("%s: PASSED: %d of %d judged invariants passed, and the others only warn or are accepted", v.Scenario, judged-n, judged)
+	}
 	if v.Losses != nil {
 		held += fmt.Sprintf("; lost orders, which the scenario allows: %d", len(v.Losses.Orders))
 	}

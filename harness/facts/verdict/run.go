@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // RunSchema is the version of run.json.
@@ -51,6 +52,8 @@ type Run struct {
 
 	Failures []Failure `json:"failures,omitempty"` // the attempts without a success, by status and text
 	Ramps    []Ramp    `json:"ramps,omitempty"`
+
+	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 
 	Network Network  `json:"network,omitzero"`
 	Logged  []Logged `json:"logged,omitempty"` // for the first 5xx answers of a run without faults

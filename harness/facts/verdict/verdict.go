@@ -31,6 +31,7 @@ type Violation struct {
 	Called    bool `json:"called,omitempty"`    // calls to another service are doubled or lost
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
+	Shared     bool `json:"shared,omitempty"`      // one request got a value of another
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
 	OfAnswer   bool `json:"of_answer,omitempty"`   // only an answer is wrong, as in all other violations of its finding
 
@@ -54,6 +55,10 @@ type Finding struct {
 	FirstOps   int64         `json:"first_ops,omitempty"`  // how many operations had been started by then
 	Violations []Violation   `json:"violations,omitempty"` // at most MaxViolations of them, smallest first
 	Cause      string        `json:"cause,omitempty"`      // a worse invariant that the same keys violate: both show one mistake, which is reported there
+
+	Routes   []string `json:"routes,omitempty"`   // of all violations, with "" for one that names none
+	Accepted string   `json:"accepted,omitempty"` // the reason that the target file gives
+	Warning  bool     `json:"warning,omitempty"`  // it is only a wrong answer, and the run is not strict
 
 	Faults []FaultCounts `json:"faults,omitempty"` // for each fault of the run, of invariants that faults can break
 }
@@ -106,6 +111,9 @@ type Verdict struct {
 	NotChecked  []string  `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Interrupted bool      `json:"interrupted,omitempty"` // stopped by a signal: the recorded part was judged, and the verdict is inconclusive
 	Partial     bool      `json:"partial,omitempty"`     // a file of the run is damaged: the readable part was judged, and the doubts name the rest
+
+	// ByOwners says that the changes were judged for each operation or route, so that no serial control would tell more.
+	ByOwners bool `json:"by_owners,omitempty"`
 
 	Questions []result.Question `json:"questions,omitempty"` // the typed reasons of the findings that are inconclusive
 	Ledger    result.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged

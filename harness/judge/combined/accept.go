@@ -5,19 +5,17 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
-	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file compares the findings with those that the target file accepts.
 
 // AcceptedAt leaves out what is accepted only at other routes.
-func AcceptedAt(all []target.Accepted, route Route) []target.Accepted {
-	return slices.DeleteFunc(slices.Clone(all), func(a target.Accepted) bool { return !route.isMeantBy(a) })
+func AcceptedAt(all []result.Accepted, route Route) []result.Accepted {
+	return slices.DeleteFunc(slices.Clone(all), func(a result.Accepted) bool { return !route.isMeantBy(a) })
 }
 
 // isMeantBy lets no harm of one recorded request stand for that of a further one.
-func (r Route) isMeantBy(a target.Accepted) bool {
+func (r Route) isMeantBy(a result.Accepted) bool {
 	names := slices.Concat(a.Routes, a.Pair)
 	return len(names) == 0 || slices.ContainsFunc(names, r.isNamed) || !HasHarms(a) && r.In(names)
 }
@@ -27,36 +25,7 @@ func (r Route) isNamed(name string) bool {
 }
 
 // HasHarms reports whether an entry accepts single harms, and not whole checks.
-func HasHarms(a target.Accepted) bool { return len(a.Harms) > 0 }
-
-// covers reports whether an entry accepts one harm of a finding at its route.
-func covers(a target.Accepted, f Finding, harm string) bool {
-	switch {
-	case !target.CoversStage(a, f.Stage):
-		return false
-	case !HasHarms(a):
-		return slices.Contains(a.Checks, f.Invariant)
-	}
-	ofCheck := len(a.Checks) == 0 || slices.Contains(a.Checks, f.Invariant)
-	return ofCheck && slices.Contains(a.Harms, harm) && result.JoinNames(a.Pair...) == f.Pair
-}
-
-// acceptance is why a finding is accepted, or else lists its harms that are not.
-func acceptance(accepted []target.Accepted, f Finding) (reason string, unknown []string) {
-	var reasons []string
-	for _, harm := range result.HarmsOf(f.Violation) {
-		at := slices.IndexFunc(accepted, func(a target.Accepted) bool { return covers(a, f, harm) })
-		if at < 0 {
-			unknown = append(unknown, harm)
-			continue
-		}
-		reasons = schedule.AddNew(reasons, accepted[at].Reason)
-	}
-	if len(unknown) > 0 {
-		return "", unknown
-	}
-	return strings.Join(reasons, "; "), nil
-}
+func HasHarms(a result.Accepted) bool { return len(a.Harms) > 0 }
 
 // everyRoute is Routes, or the only route of a test.
 func (r Result) everyRoute() []Route {
@@ -76,15 +45,15 @@ func (r Result) at(route Route) Result {
 }
 
 // newHarms are the entries that would accept the findings, without a reason.
-func (r Result) newHarms(findings []Finding) (entries []target.Accepted) {
+func (r Result) newHarms(findings []Finding) (entries []result.Accepted) {
 	for _, route := range r.everyRoute() {
 		accepted := r.at(route).Accept
 		for _, f := range findings {
 			if f.Route != route.Name || f.Warning {
 				continue
 			}
-			entry := target.Accepted{FoundBy: Whole(f.Stage), Thorough: r.Depth != Short}
-			_, entry.Harms = acceptance(slices.Concat(accepted, AcceptedAt(entries, route)), f)
+			entry := result.Accepted{FoundBy: Whole(f.Stage), Thorough: r.Depth != Short}
+			_, entry.Harms = result.Acceptance(slices.Concat(accepted, AcceptedAt(entries, route)), f)
 			switch {
 			case len(entry.Harms) == 0:
 				continue
@@ -99,7 +68,7 @@ func (r Result) newHarms(findings []Finding) (entries []target.Accepted) {
 	return entries
 }
 
-func addEntry(entries []target.Accepted, a target.Accepted) []target.Accepted {
+func addEntry(entries []result.Accepted, a result.Accepted) []result.Accepted {
 	for i, known := range entries {
 		if known.FoundBy == a.FoundBy && slices.Equal(known.Routes, a.Routes) && slices.Equal(known.Pair, a.Pair) {
 			entries[i].Harms = append(known.Harms, a.Harms...)
@@ -110,7 +79,7 @@ func addEntry(entries []target.Accepted, a target.Accepted) []target.Accepted {
 }
 
 // goneHarms are the entries with only those harms that the test has looked for, and has not found.
-func (r Result) goneHarms(findings []Finding) (entries []target.Accepted) {
+func (r Result) goneHarms(findings []Finding) (entries []result.Accepted) {
 	for _, a := range r.Accept {
 		routes := slices.DeleteFunc(slices.Clone(r.everyRoute()), func(route Route) bool { return !route.isMeantBy(a) })
 		if !HasHarms(a) || !r.hasLookedFor(a, routes) {
@@ -120,7 +89,7 @@ func (r Result) goneHarms(findings []Finding) (entries []target.Accepted) {
 		gone.Harms = slices.DeleteFunc(slices.Clone(a.Harms), func(harm string) bool {
 			return slices.ContainsFunc(findings, func(f Finding) bool {
 				there := slices.ContainsFunc(routes, func(route Route) bool { return route.Name == f.Route })
-				return there && slices.Contains(result.HarmsOf(f.Violation), harm) && covers(a, f, harm)
+				return there && slices.Contains(result.HarmsOf(f.Violation), harm) && result.Covers(a, f, harm)
 			})
 		})
 		if HasHarms(gone) {
@@ -131,7 +100,7 @@ func (r Result) goneHarms(findings []Finding) (entries []target.Accepted) {
 }
 
 // hasLookedFor reports whether the stage of an entry has run at each of its routes. A shard may lack some of them.
-func (r Result) hasLookedFor(a target.Accepted, routes []Route) bool {
+func (r Result) hasLookedFor(a result.Accepted, routes []Route) bool {
 	names := slices.Concat(a.Routes, a.Pair)
 	isMissing := func(name string) bool {
 		return !slices.ContainsFunc(routes, func(route Route) bool { return route.isNamed(name) })

@@ -26,7 +26,7 @@ func searchedRoutes(at string, violated ...result.Violation) Result {
 	return r
 }
 
-func harmsIn(entries []target.Accepted) (harms []string) {
+func harmsIn(entries []result.Accepted) (harms []string) {
 	for _, a := range entries {
 		harms = append(harms, a.Harms...)
 	}
@@ -77,7 +77,7 @@ func TestAHarmIsGoneOnlyWhereItsStageHasRun(t *testing.T) {
 		"half a pair":   func(r *Result) { r.Accept[0].Routes, r.Accept[0].Pair = nil, []string{"POST /a", "POST /b"} },
 	} {
 		r := searchedRoutes("POST /a", result.Violation{Invariant: "recovers"})
-		r.Accept = []target.Accepted{{Routes: []string{"POST /a"}, Harms: []string{"recovers", "lost mails"}, FoundBy: "explore", Reason: "later"}}
+		r.Accept = []result.Accepted{{Routes: []string{"POST /a"}, Harms: []string{"recovers", "lost mails"}, FoundBy: "explore", Reason: "later"}}
 		change(&r)
 		if got := harmsIn(r.Judge().Gone); !slices.Equal(got, map[string][]string{"gone": {"lost mails"}}[name]) {
 			t.Errorf("%s: %q", name, got)

@@ -9,7 +9,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Verdict is the judgement of a whole test.
@@ -26,8 +25,8 @@ type Verdict struct {
 	NotChecked []string       `json:"not_checked,omitempty"` // what is out of reach by design
 	Unnamed    []string       `json:"unnamed,omitempty"`     // the same, of connections that the target file does not name
 
-	New  []target.Accepted `json:"new,omitempty"`  // the harms that the target file does not accept
-	Gone []target.Accepted `json:"gone,omitempty"` // accepted harms that their stage no longer finds
+	New  []result.Accepted `json:"new,omitempty"`  // the harms that the target file does not accept
+	Gone []result.Accepted `json:"gone,omitempty"` // accepted harms that their stage no longer finds
 }
 
 // StageVerdict is the judgement of one stage.
@@ -133,7 +132,7 @@ func (v *Verdict) askAboutWhole(r Result, tried bool) {
 }
 
 // unconfirmed lists the suspicions of a stage that no finding shows. An accepted finding about something else settles none.
-func (v *Verdict) unconfirmed(s Stage, accepted []target.Accepted) []string {
+func (v *Verdict) unconfirmed(s Stage, accepted []result.Accepted) []string {
 	return slices.DeleteFunc(slices.Clone(s.Suspected), func(line string) bool {
 		suspicion := result.SavedSuspicion(line, s.Suspicions)
 		var findings []Finding
@@ -144,7 +143,7 @@ func (v *Verdict) unconfirmed(s Stage, accepted []target.Accepted) []string {
 		}
 		isAccepted := func(f Finding) bool { // it would be so with the suspected harms too, in any stage
 			f.Stage, f.Harms, f.Pair = s.Name, suspicion.Harms, ""
-			_, unknown := acceptance(accepted, f)
+			_, unknown := result.Acceptance(accepted, f)
 			return slices.Contains(suspicion.Checks, f.Invariant) && len(unknown) == 0
 		}
 		return suspicion.ConfirmedBy(findings) || slices.ContainsFunc(v.Findings, isAccepted)
@@ -210,21 +209,20 @@ func (v *Verdict) ask(stage string, questions ...result.Question) {
 }
 
 // Exit is the exit code of this stage by itself. One that did not run is inconclusive, unless it is left out.
-func (s Stage) Exit(accepted []target.Accepted) int {
+func (s Stage) Exit(accepted []result.Accepted) int {
 	v := s.judge(s.outcome(), accepted)
 	return result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: s.NotRun == "" || s.LeftOut, Partial: len(v.Questions) > 0}}.Exit()
 }
 
-func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict {
+func (s Stage) judge(o result.Outcome, accepted []result.Accepted) StageVerdict {
 	v := StageVerdict{Name: s.Name, Kind: s.Kind()}
 	if s.NotRun != "" {
 		return v
 	}
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
-		f.Stage = s.Name
-		f.Accepted, _ = acceptance(accepted, f)
-		f.Warning = s.Warns && f.OfAnswer && f.Accepted == ""
+		weighed := result.Terms{Accept: accepted, Warns: s.Warns}.Weigh(f.Violation, s.Name)
+		f.Stage, f.Accepted, f.Warning = weighed.Stage, weighed.Accepted, weighed.Warning
 		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = result.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue

@@ -63,7 +63,7 @@ func TestNobodyIsAskedToWaitForAPlaceThatIsBetterIgnored(t *testing.T) {
 }
 
 func TestOnlyAFindingThatDraftedRowsCanExplainBecomesAQuestion(t *testing.T) {
-	accept := []target.Accepted{{Checks: []string{"stays-up"}, Reason: "known"}}
+	accept := []result.Accepted{{Checks: []string{"stays-up"}, Reason: "known"}}
 	for violation, want := range map[schedule.Violation]int{
 		{Invariant: "someone-succeeds"}:           verdict.ExitInconclusive,
 		{Invariant: "recovers"}:                   verdict.ExitInconclusive,
@@ -110,7 +110,7 @@ func TestAStageCoversWhatOthersHaveNotChecked(t *testing.T) {
 }
 
 func TestAComparisonIsWorseOnlyByANewFindingThatIsNotAccepted(t *testing.T) {
-	accept := []target.Accepted{{Checks: []string{"recovers"}, Reason: "known"}}
+	accept := []result.Accepted{{Checks: []string{"recovers"}, Reason: "known"}}
 	for name, c := range map[string]struct {
 		a, b Stage
 		exit int

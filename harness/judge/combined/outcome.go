@@ -44,22 +44,13 @@ func (s Stage) outcome() result.Outcome {
 
 func outcomeOfOrders(r schedule.Result) result.Outcome {
 	o := result.Outcome{Questions: r.Doubts().All(), Ledger: r.Ledger, Assumptions: r.Assumed, Coverage: coverage(r.Exit(), r.NotChecked)}
-	if r.Schedule != nil {
-		o.Find(r.Schedule.Outcome.Violated...)
-	}
-	for _, c := range r.Outcomes {
-		o.Find(c.Outcome.Violated...)
-	}
-	o.Find(r.Afterwards...)
+	o.Findings = r.Findings()
 	return o
 }
 
 func outcomeOfCrashes(r schedule.CrashResult) result.Outcome {
 	o := result.Outcome{Questions: r.Doubts().All(), Ledger: r.Ledger, Assumptions: r.Assumed, Coverage: coverage(r.Exit(), r.NotChecked)}
-	for _, p := range r.Points {
-		o.Find(p.Outcome.Violated...)
-	}
-	o.Find(r.Afterwards...)
+	o.Findings = r.Findings()
 	return o
 }
 

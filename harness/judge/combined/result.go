@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Result is what the stages of a test have found.
@@ -22,7 +21,7 @@ type Result struct {
 	Took   time.Duration     `json:"took_ns"`
 	Cost   cost.Cost         `json:"cost,omitzero"` // also of the recording, and of stages that ran again
 	Stages []Stage           `json:"stages"`
-	Accept []target.Accepted `json:"accept,omitempty"`
+	Accept []result.Accepted `json:"accept,omitempty"`
 
 	Network  verdict.Network `json:"network,omitzero"`
 	Consumer bool            `json:"consumer,omitempty"` // the operations are messages

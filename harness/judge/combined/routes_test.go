@@ -50,7 +50,7 @@ func TestEachRouteNeedsAVerdictOrAnAnswer(t *testing.T) {
 	} {
 		r := withRoutes(c.routes...)
 		if r.MayRepeat, r.Declined = c.mayRepeat, c.declined; c.accepted != nil {
-			r.Accept = []target.Accepted{{Checks: []string{"at-most-once"}, Routes: c.accepted, Reason: "later"}}
+			r.Accept = []result.Accepted{{Checks: []string{"at-most-once"}, Routes: c.accepted, Reason: "later"}}
 		}
 		v := r.Judge()
 		recommends := func(q combined.Question) bool {

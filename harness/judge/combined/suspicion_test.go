@@ -9,10 +9,10 @@ import (
 
 func TestAnAcceptedFindingSettlesOnlyItsOwnSuspicion(t *testing.T) {
 	once := []string{"at-most-once"}
-	byHarm, byCheck := target.Accepted{Harms: []string{"doubled orders"}, Reason: "later"}, target.Accepted{Checks: once, Reason: "later"}
+	byHarm, byCheck := result.Accepted{Harms: []string{"doubled orders"}, Reason: "later"}, result.Accepted{Checks: once, Reason: "later"}
 	for name, c := range map[string]struct {
 		suspicion result.Suspicion
-		accepted  target.Accepted
+		accepted  result.Accepted
 		passes    bool
 	}{
 		"the same harm":   {result.Suspicion{Checks: once, Harms: "doubled orders"}, byHarm, true},
@@ -25,7 +25,7 @@ func TestAnAcceptedFindingSettlesOnlyItsOwnSuspicion(t *testing.T) {
 		check := Stage{Name: "check", Fits: true, Suspected: []string{c.suspicion.Text}, Suspicions: []result.Suspicion{c.suspicion}}
 		race := searched("explore", "at-most-once")
 		race.Orders.Afterwards[0].Harms = "doubled orders"
-		v := Result{Stages: []Stage{check, race}, Accept: []target.Accepted{c.accepted}}.Judge()
+		v := Result{Stages: []Stage{check, race}, Accept: []result.Accepted{c.accepted}}.Judge()
 		if (v.Exit == result.ExitPassed) != c.passes || (len(v.Questions) == 0) != c.passes {
 			t.Errorf("%s: exit code %d with %v", name, v.Exit, v.Questions)
 		}

@@ -26,8 +26,8 @@ func TestAnEntryForAWholeStageCoversBothParts(t *testing.T) {
 		{"explore", AllOrders, 0}, {"crash-points", Kills, 0}, {Kills, Kills, 0}, {Kills, "crash-points", 1}, {"explore", Kills, 1},
 	} {
 		r := shortTest(searched(c.failing, "recovers"))
-		r.Accept = []target.Accepted{{Checks: []string{"recovers"}, Stages: []string{c.named}, Reason: "known"}}
-		if got := r.Judge().Exit; got != c.exit || target.AcceptsIn(r.Accept, c.failing) != (c.exit == 0) {
+		r.Accept = []result.Accepted{{Checks: []string{"recovers"}, Stages: []string{c.named}, Reason: "known"}}
+		if got := r.Judge().Exit; got != c.exit || result.AcceptsIn(r.Accept, c.failing) != (c.exit == 0) {
 			t.Errorf("%+v: exit code %d", c, got)
 		}
 	}

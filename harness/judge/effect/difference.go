@@ -32,6 +32,10 @@ type Difference struct {
 	Doubt          string // the assumption without which it would be a violation; Sentence ends with it
 	OtherDelivery  bool   // another endpoint has done the work again, so no request was repeated
 
+	// Of a run.
+	Route     string // such as POST /orders; "" if it is not known
+	Operation *Owner // one that shows it; nil for none
+
 	Rank   int // of the harm; the lowest hurts most
 	Undone int // so many operations at least lack their work here; 0 if that is not known
 

@@ -51,6 +51,7 @@ type Operations struct {
 type Window struct {
 	Kind      Kind      `json:"kind"`
 	Key       string    `json:"key,omitempty"`       // of a single request
+	Path      string    `json:"path,omitempty"`      // its path and query
 	Request   string    `json:"request,omitempty"`   // its body
 	Answer    string    `json:"answer,omitempty"`    // the body of its answer
 	Status    int       `json:"status,omitempty"`    // of that answer; 0 in facts of earlier releases
@@ -82,6 +83,13 @@ type Facts struct {
 	Started  time.Time `json:"started"` // of the testbed
 	Controls []Window  `json:"controls"`
 	Traffic  *Window   `json:"traffic,omitempty"`
+
+	// Routes are those that the traffic goes to.
+	Routes []Route `json:"routes,omitempty"`
+
+	// Spilled says that the traffic was too large for memory. Its earlier changes are in a file of their own, and its
+	// operations were not counted.
+	Spilled bool `json:"spilled,omitempty"`
 
 	// Reference are the controls of the check, if a later stage of its test has sent its own; see groundSet.groundOf.
 	Reference []Window `json:"reference,omitempty"`

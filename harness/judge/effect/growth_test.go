@@ -59,7 +59,7 @@ func judgeLarge(t testing.TB, work func(*service, int), n int) func() {
 	f := c.record()
 	return func() {
 		m := effect.Classify(f)
-		m.Witness(1, effect.ByKey)
+		m.Witness(1)
 		m.UsualWork()
 		if found := append(m.Controls().Effects(), m.Compare(*f.Traffic).Effects()...); len(found) > 0 {
 			t.Fatalf("a correct service failed at %v", found[0])

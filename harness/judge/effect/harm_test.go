@@ -34,7 +34,7 @@ func TestOnlyRowsThatAReportMayShowGetTheirValues(t *testing.T) {
 		key := fmt.Sprint("operation-", n)
 		f.Controls = append(f.Controls, effect.Window{Kind: effect.Fresh, Key: key, Changes: row(key, n)}, effect.Window{Kind: effect.Repetition, Key: key})
 	}
-	w := effect.Classify(f).Witness(1, effect.ByKey)
+	w := effect.Classify(f).Witness(1)
 	w.Note(slices.Concat(row("once", 7), row("twice", 8), row("twice", 9)))
 	all := w.Executions("")
 	if len(all) != 3 || all[0].Values != nil || !maps.Equal(all[2].Values, map[string]string{"id": "9", "of": "twice"}) || w.Executions("once")[0].Values == nil {

@@ -39,6 +39,10 @@ var (
 	// Accepts what the idle service writes too, such as a heartbeat.
 	// Not: an event that each retry adds to a table which a timer also writes.
 	byTimer = harmless(groundShown, "timer", "the service writes the same values without a request")
+	// Accepts a job that takes the rows of several operations a step further, in one transaction.
+	// Not: a job that does the work of those operations again.
+	byBatch = harmless(groundShown, "batch", "a job writes it for several operations at once, and no execution does")
+
 	// Accepts a change that a later one takes back, as a saga does.
 	// Not: a second pair of double entries, whose sum is zero too.
 	byUndone = harmless(groundShown, "undone", "was taken back")

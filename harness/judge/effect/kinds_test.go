@@ -169,7 +169,7 @@ func TestAWitnessCountsOnlyTheKindOfAnExecution(t *testing.T) {
 		onReplay("audit", func(s *service) columns { return keyed(s, "replayed") }))
 	f := service.record()
 	f.Declared.AuditsReplays = true
-	witness := effect.Classify(f).Witness(1, effect.ByKey)
+	witness := effect.Classify(f).Witness(1)
 	if witness == nil || witness.Table != service.name("audit") {
 		t.Fatalf("got the witness %+v", witness)
 	}

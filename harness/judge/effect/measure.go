@@ -19,6 +19,7 @@ type meter struct {
 	tables     *tableSet
 	jobs       jobRecords
 	timers     *timers
+	batches    *batches // may be nil
 	timestamps *timestamps
 	idColumns  *idColumns
 	bookings   *bookings
@@ -39,6 +40,7 @@ func newMeter(f Facts) *meter {
 		tables:     learnTables(f, names),
 		jobs:       newJobRecords(f.Declared.JobRecords),
 		timers:     learnTimers(f, names),
+		batches:    learnBatches(f, names),
 		timestamps: learnTimestamps(f, names),
 		idColumns:  &idColumns{names: names, numbering: map[Place]numbers{}, copied: map[Place]bool{}},
 		bookings: &bookings{
@@ -102,6 +104,9 @@ func (mt *meter) measure(w *Window, changes []Change) *measured {
 	out.timers = mt.timers.ofTimers(out, changes)
 	for _, i := range mt.timers.ofTicks(changes, out.now) {
 		out.timers[i] = byTimer
+	}
+	for _, i := range mt.batches.find(w, changes, out.now) {
+		out.timers[i] = byBatch
 	}
 	reversed := mt.bookings.reversals(w, changes)
 	for i, c := range changes {

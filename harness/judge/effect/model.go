@@ -10,6 +10,7 @@ type Model struct {
 	describer    *describer
 	bookkeeper   *bookkeeper
 	controlCheck *controlCheck
+	forms        func() []*form // the result of learnForms
 }
 
 // Classify learns from the controls how each place behaves, and judges the controls themselves.
@@ -34,5 +35,6 @@ func Classify(f Facts) *Model {
 	m.controlCheck = &controlCheck{knowledge: k, baseline: m.baseline, describer: m.describer, bookkeeper: m.bookkeeper}
 	m.baseline.comparison = m.controlCheck.compareControls()
 	m.bookkeeper.jobQueues = sync.OnceValue(finder.jobQueues) // nothing is learned any more
+	m.forms = sync.OnceValue(m.learnForms)
 	return m
 }

@@ -65,13 +65,13 @@ func (m *Model) Decide(w Window) (decided Window, executed bool) {
 
 // CompareRun compares the controls of a run, and its traffic.
 func (m *Model) CompareRun() Comparison {
-	c, f := m.newComparer(m.Controls()), m.facts
+	c, f := m.newComparer(m.controlsOfRoutes()), m.facts
 	c.result.MayRekey = f.Traffic != nil && m.MayRekey(*f.Traffic)
 	switch {
 	case !m.controls.usable():
 	case f.NoTraffic != "":
 		addLine(&c.result.NotChecked, "changes under load in tables that no evidence query reads, because "+f.NoTraffic)
-	case f.Traffic == nil:
+	case f.Traffic == nil, f.Spilled:
 		if len(c.result.Missing) == 0 {
 			addLine(&c.result.Missing, "the changes of the traffic were not recorded, so its effects could not be compared")
 		}

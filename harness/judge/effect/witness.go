@@ -11,22 +11,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 )
 
-// Witness is a table in which each execution leaves rows with its mark. It stands in for evidence.executions.
+// Witness is a table in which each execution leaves rows with its key. It stands in for evidence.executions.
 type Witness struct {
 	Table    string
 	kinds    rowKinds
-	mark     Mark
 	key      path
 	finished map[path]string // what the service writes into such a row later; null for any value
 	rows     rowSet
 	read     map[*row]rowState // of the rows that have not changed since they were read
 }
-
-// Mark gives the text that only the request with a key has.
-type Mark func(key string) string
-
-// ByKey is the mark of any request: the key itself.
-func ByKey(key string) string { return key }
 
 // rowState is all that a witness needs of a row.
 type rowState struct {
@@ -34,9 +27,9 @@ type rowState struct {
 	finished bool
 }
 
-// Witness finds a table in which each execution leaves a number of rows with its mark; nil if there is none. It prefers
+// Witness finds a table in which each execution leaves a number of rows with its key; nil if there is none. It prefers
 // the main effect, and then the table that an execution writes last.
-func (m *Model) Witness(rows int, mark Mark) *Witness {
+func (m *Model) Witness(rows int) *Witness {
 	if !m.controls.usable() {
 		return nil
 	}
@@ -45,10 +38,10 @@ func (m *Model) Witness(rows int, mark Mark) *Witness {
 	others := slices.DeleteFunc(slices.Clone(m.controls.fresh[0].rows), isMain)
 	main := slices.DeleteFunc(slices.Clone(m.controls.fresh[0].rows), func(r *row) bool { return !isMain(r) })
 	for _, r := range slices.Backward(append(others, main...)) {
-		if !r.isNew() || !m.canWitness(r.table, mark) {
+		if !r.isNew() || !m.canWitness(r.table) {
 			continue
 		}
-		w := &Witness{Table: r.table, kinds: m.names.kinds, mark: mark, finished: map[path]string{}}
+		w := &Witness{Table: r.table, kinds: m.names.kinds, finished: map[path]string{}}
 		for at, c := range r.cells {
 			if p := m.names.place(r.store, r.table, at); m.declared.ignores(p) || !m.isFinishing(p) {
 				continue
@@ -88,7 +81,7 @@ func (m *Model) isFinishing(p Place) bool {
 }
 
 // canWitness reports whether the rows of a table are an effect, and stay.
-func (m *Model) canWitness(table string, mark Mark) bool {
+func (m *Model) canWitness(table string) bool {
 	a := rowsOf(table, added)
 	if m.rules.exempt(a) || m.answers.keepsAnswers(table) || m.queues.drained[table] || !m.tables.showsWrites[table] ||
 		!m.tables.stores[table].holdsRows() {
@@ -97,7 +90,7 @@ func (m *Model) canWitness(table string, mark Mark) bool {
 	if slices.Contains(m.baseline.repeated, table) {
 		return slices.Contains(m.baseline.comparison.Effects(), a.Place)
 	}
-	if r := m.controls.fresh[0].newRows(table)[0]; !m.grounds.groundOf(a).proves() && !strings.Contains(r.id, mark(m.controls.fresh[0].Key)) {
+	if r := m.controls.fresh[0].newRows(table)[0]; !m.grounds.groundOf(a).proves() && !strings.Contains(r.id, m.controls.fresh[0].Key) {
 		return false // a history may have a row for each attempt, unless the key is its id
 	}
 	// With a queue, the row with the key may be the job.
@@ -121,7 +114,7 @@ func (w *Witness) countKeys(controls []*measured, want int) (list []keyCount) {
 				count.anywhere++
 			default:
 				for at, text := range v {
-					if strings.Contains(text, w.mark(c.Key)) {
+					if strings.Contains(text, c.Key) {
 						count.at[at]++
 					}
 				}
@@ -154,7 +147,7 @@ func (w *Witness) Executions(key string) []evidence.Execution {
 		if !r.isNew() {
 			continue
 		}
-		if state := w.stateOf(r); state.finished && strings.Contains(state.key, w.mark(key)) {
+		if state := w.stateOf(r); state.finished && strings.Contains(state.key, key) {
 			id := cmp.Or(r.id, strconv.Itoa(n+1))
 			columns := map[string]string{"id": id, "key": state.key, "table": w.Table}
 			list = append(list, evidence.Execution{ID: id, Name: strings.Trim(state.key, `"`), Columns: columns})

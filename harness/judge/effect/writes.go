@@ -62,8 +62,10 @@ func wordIn(text string) string {
 }
 
 // transactionOf names the transaction of the i-th change. Without one, each change stands alone.
-func transactionOf(changes []Change, i int) string {
-	if c := changes[i]; c.Tx != "" {
+func transactionOf(changes []Change, i int) string { return changes[i].transaction(i) }
+
+func (c Change) transaction(i int) string {
+	if c.Tx != "" {
 		return string(c.Store.committer()) + c.Tx
 	}
 	return strconv.Itoa(i)

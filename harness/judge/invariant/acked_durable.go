@@ -23,48 +23,10 @@ var ackedDurable = Invariant{
 		}
 		lateJobs := 0
 		for _, sc := range ix.lives {
-			ix.judgeAlreadyDone(sc, res)
-			ix.judgeFailedOpen(sc, res)
-			if sc.route == nil || sc.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone) == nil {
-				continue
-			}
-			if sc.key == "" && !ix.contract.Traced { // its rows name no key
-				continue
-			}
-			if sc.route.Evidence.Orders > 0 && ix.set.Orders != nil {
-				res.countCheckedIn(sc.faults)
-				list, want, fresh := sc.orderExecutions(), sc.route.Evidence.Orders, sc.count(contract.AnswerFresh)
-				foreign := slices.IndexFunc(sc.orders, func(o *evidence.Order) bool { return o.SavedFor != "" })
-				part := slices.IndexFunc(list, func(e execution) bool { return e.legs != want })
-				switch {
-				case sc.gone: // the scenario allows the loss, and the verdict lists it
-				case len(list) == 0 && (ix.isJudgedBySituation(contract.SimilarKey, sc) && !ix.loses() || ix.isJudgedBySituation(contract.OtherUser, sc)): // that row says what became of them
-				case len(list) == 0 && ix.readings.guessed[sc] != nil:
-					res.askAboutGuess(ix.readings.guessed[sc])
-				case part >= 0:
-					sc.missing(list[part:part+1], fmt.Sprintf("%d of %d %ss", list[part].legs, want, sc.rowName()), res)
-				case len(list) == 0 && !ix.contract.RecoveryStated && slices.ContainsFunc(ix.windows, func(w window) bool { return w.jobs && sc.attempts()[0].sent < w.healed }):
-					lateJobs++
-				case len(list) == 0:
-					sc.missing(nil, "no "+sc.work(), res)
-				case sc.key == "" && len(list) < fresh:
-					sc.missing(list, fmt.Sprintf("%d orders for %d answers", len(list), fresh), res)
-				case foreign >= 0:
-					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, "an order of another user, "+sc.orders[foreign].SavedFor))
-				case sc.rulesApply() && len(list) > 1:
-					res.addViolationIn(sc.faults, sc.ackedWithSeveral(list, fmt.Sprintf("%d executions", len(list))))
-				}
-			}
-			if sc.route.Evidence.Charge && ix.set.Charges != nil {
-				res.countCheckedIn(sc.faults)
-				switch n := len(sc.charges); {
-				case n == 0 && len(sc.orders) == 0 && ix.readings.guessed[sc] != nil:
-					res.askAboutGuess(ix.readings.guessed[sc])
-				case n == 0:
-					sc.missing(nil, "no charge in the provider's ledger", res)
-				case n > 1 && sc.mustExecuteOnce() && !sc.off && !sc.expiring && !sc.erased:
-					res.addViolationIn(sc.faults, sc.ackedWithSeveral(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
-				}
+			accused := res.count
+			lateJobs += ones(ix.judgeAcked(sc, res))
+			if res.count == accused {
+				ix.judgeOwnedLoss(sc, res)
 			}
 		}
 		ix.judgeDrift(res, false)
@@ -73,6 +35,53 @@ var ackedDurable = Invariant{
 			res.doubt = fmt.Sprintf("%d successful %s have not been executed yet. A worker was killed, and its queue may repeat the jobs later. Write how long this takes at most: recovers_within", lateJobs, ix.contract.Words().Requests)
 		}
 	},
+}
+
+// judgeAcked looks for the work of a key in the evidence. late says that its job may still come.
+func (ix *index) judgeAcked(sc *scope, res *checked) (late bool) {
+	ix.judgeAlreadyDone(sc, res)
+	if sc.route == nil || sc.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone) == nil {
+		return false
+	}
+	if sc.key == "" && !ix.contract.Traced { // its rows name no key
+		return false
+	}
+	if sc.route.Evidence.Orders > 0 && ix.set.Orders != nil {
+		res.countCheckedIn(sc.faults)
+		list, want, fresh := sc.orderExecutions(), sc.route.Evidence.Orders, sc.count(contract.AnswerFresh)
+		foreign := slices.IndexFunc(sc.orders, func(o *evidence.Order) bool { return o.SavedFor != "" })
+		part := slices.IndexFunc(list, func(e execution) bool { return e.legs != want })
+		switch {
+		case sc.gone: // the scenario allows the loss, and the verdict lists it
+		case len(list) == 0 && (ix.isJudgedBySituation(contract.SimilarKey, sc) && !ix.loses() || ix.isJudgedBySituation(contract.OtherUser, sc)): // that row says what became of them
+		case len(list) == 0 && ix.readings.guessed[sc] != nil:
+			res.askAboutGuess(ix.readings.guessed[sc])
+		case part >= 0:
+			sc.missing(list[part:part+1], fmt.Sprintf("%d of %d %ss", list[part].legs, want, sc.rowName()), res)
+		case len(list) == 0 && !ix.contract.RecoveryStated && slices.ContainsFunc(ix.windows, func(w window) bool { return w.jobs && sc.attempts()[0].sent < w.healed }):
+			late = true
+		case len(list) == 0:
+			sc.missing(nil, "no "+sc.work(), res)
+		case sc.key == "" && len(list) < fresh:
+			sc.missing(list, fmt.Sprintf("%d orders for %d answers", len(list), fresh), res)
+		case foreign >= 0:
+			res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, "an order of another user, "+sc.orders[foreign].SavedFor))
+		case sc.rulesApply() && len(list) > 1:
+			res.addViolationIn(sc.faults, sc.ackedWithSeveral(list, fmt.Sprintf("%d executions", len(list))))
+		}
+	}
+	if sc.route.Evidence.Charge && ix.set.Charges != nil {
+		res.countCheckedIn(sc.faults)
+		switch n := len(sc.charges); {
+		case n == 0 && len(sc.orders) == 0 && ix.readings.guessed[sc] != nil:
+			res.askAboutGuess(ix.readings.guessed[sc])
+		case n == 0:
+			sc.missing(nil, "no charge in the provider's ledger", res)
+		case n > 1 && sc.mustExecuteOnce() && !sc.off && !sc.expiring && !sc.erased:
+			res.addViolationIn(sc.faults, sc.ackedWithSeveral(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
+		}
+	}
+	return late
 }
 
 // isJudgedBySituation says whether the requests under a key are judged by how they treat a situation.
@@ -106,8 +115,12 @@ func (s *scope) missing(list []execution, seen string, res *checked) {
 	v.Harm = harmOfLoss(s.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone), len(list) > 0 || len(s.orders) > 0)
 	v.Called = len(list) == 0 && len(s.orders) > 0 // the rows are there, so the charge is missing
 	v.Harms = nameOfLoss(v.Called)
-	res.addViolationIn(s.faults, v)
-	res.countPerFault(s.faults, func(t *verdict.FaultCounts) { t.Missing++ })
+	res.addLoss(s, v)
+}
+
+func (r *checked) addLoss(sc *scope, v violation) {
+	r.addViolationIn(sc.faults, v)
+	r.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.Missing++ })
 }
 
 // ackedWithSeveral is ackedWithWrongRows for doubled work.

@@ -23,20 +23,23 @@ var atMostOnce = Invariant{
 			if !sc.mustExecuteOnce() || sc.erased {
 				continue
 			}
-			res.countCheckedIn(sc.faults)
+			if ix.isTraced(sc) {
+				res.countCheckedIn(sc.faults)
+			}
 			if sc.off {
 				continue
 			}
+			counted := false
 			var several []execution // by the first source that shows more than are allowed
-			for _, list := range [][]execution{sc.orderExecutions(), sc.auditExecutions(), sc.toldExecutions()} {
+			for _, list := range [][]execution{sc.orderExecutions(), sc.auditExecutions()} {
 				list = withinOneLifetime(list, sc.route.TTL, ix.contract.Deadline)
 				if several == nil && len(list) > max(1, sc.lives) {
 					several = list
 				}
 			}
 			if several != nil && sc.failedOpen() {
-				several = nil
-				res.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.FailedOpen++ })
+				several, counted = nil, true
+				res.countFailedOpen(sc)
 			}
 			if several == nil && len(sc.charges) > 1 && !sc.expiring {
 				several = chargeExecutions(sc.charges)
@@ -47,6 +50,9 @@ var atMostOnce = Invariant{
 				}
 			}
 			if several == nil {
+				if !counted {
+					ix.judgeOwned(sc, res)
+				}
 				continue
 			}
 			rows, what, called := exampleRows(several), "executed", false
@@ -107,4 +113,9 @@ func (s *scope) repeatedIn(sources []map[string][]execution) []execution {
 		}
 	}
 	return nil
+}
+
+// countFailedOpen counts a key that ran more than once, as its route may without the key store.
+func (r *checked) countFailedOpen(sc *scope) {
+	r.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.FailedOpen++ })
 }

@@ -39,9 +39,10 @@ type Input struct {
 	Rows func() (set evidence.Set, replays *evidence.Replays, missing string)
 
 	Effects effect.Comparison // of the captured changes with the controls
-	// Controls show how repeated and refused requests are answered. NewRows reads the rows of the traffic, and may be nil.
+	Traffic *Traffic          // of a scenario, in place of Effects; may be nil
+
+	// Controls show how repeated and refused requests are answered.
 	Controls []effect.Window
-	NewRows  func() effect.NewRows
 	Refusing []string // the phases that have requests refused on purpose
 
 	Processes int             // how many processes the harness has watched
@@ -98,6 +99,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 		}
 	}
 	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), ix.effects.NotChecked
+	v.ByOwners = ix.works.Decided
 	v.Questions, v.Ledger = ix.effects.questions, ix.effects.Ledger
 	keys := make([][]uint64, len(results)) // that each finding accuses
 	for i, res := range results {

@@ -20,8 +20,8 @@ type effectVerdict struct {
 	effect.Comparison
 	violations map[string][]violation
 	doubts     map[string][]string
-	contexts   map[string]string // see effect.Difference, by the sentence of a violation
-	questions  []result.Question // the doubts, typed
+	causes     map[string]effect.Difference // by the sentence of a violation
+	questions  []result.Question            // the doubts, typed
 	assumed    []string
 	lost       []effect.Difference // behind the violations of acked-durable
 }
@@ -38,7 +38,7 @@ var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefus
 
 func judgeEffects(c effect.Comparison) effectVerdict {
 	v := effectVerdict{Comparison: c, violations: map[string][]violation{}, assumed: slices.Clone(c.Assumed)}
-	v.doubts, v.contexts = map[string][]string{}, map[string]string{}
+	v.doubts, v.causes = map[string][]string{}, map[string]effect.Difference{}
 	for _, why := range c.Missing {
 		v.ask(idAtMostOnce, result.Question{Kind: result.Unfinished, Text: why})
 	}
@@ -55,7 +55,7 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		case result.AccountViolation:
 			found := effectViolation(d)
 			v.violations[id] = append(v.violations[id], found)
-			v.contexts[found.Sentence], proven[id] = d.Context, append(proven[id], d)
+			v.causes[found.Sentence], proven[id] = d, append(proven[id], d)
 		default:
 			v.ask(id, decided.Question)
 		}
@@ -111,24 +111,25 @@ func effectViolation(d effect.Difference) violation {
 	return v
 }
 
-// withOperation adds the key and the attempts of the operation whose rows surround the changes that are too many.
-func (ix *index) withOperation(v violation, context string) violation {
-	if context == "" {
+// withOperation adds the route of a difference, and the key and the attempts of an operation that shows it.
+func (ix *index) withOperation(v violation, d effect.Difference) violation {
+	const shortest = 8 // a shorter key may stand in a row by chance
+	at := -1
+	if d.Operation != nil {
+		at = int(*d.Operation)
+	} else if d.Context != "" {
+		at = slices.IndexFunc(ix.scopes, func(sc *scope) bool { return len(sc.key) >= shortest && strings.Contains(d.Context, sc.key) })
+	}
+	if v.Endpoint = d.Route; at < 0 {
 		return v
 	}
-	const shortest = 8 // a shorter key may stand in a row by chance
-	for _, sc := range ix.scopes {
-		if len(sc.key) < shortest || !strings.Contains(context, sc.key) {
-			continue
-		}
-		var attempts []*attempt
-		for i := range sc.attempts() {
-			attempts = append(attempts, &sc.attempts()[i])
-		}
-		shown := sc.violation(v.Sentence, attempts...)
-		v.Key, v.User, v.Endpoint, v.Ops, v.AtNS = shown.Key, shown.User, shown.Endpoint, shown.Ops, shown.AtNS
-		break
+	sc := ix.scopes[at]
+	var attempts []*attempt
+	for i := range sc.attempts() {
+		attempts = append(attempts, &sc.attempts()[i])
 	}
+	shown := sc.violation(v.Sentence, attempts...)
+	v.Key, v.User, v.Endpoint, v.Ops, v.AtNS = shown.Key, shown.User, shown.Endpoint, shown.Ops, shown.AtNS
 	return v
 }
 
@@ -157,7 +158,7 @@ func (v effectVerdict) addTo(ix *index, id string, res *checked) {
 	}
 	var ranked []violation // what hurts most comes first, and not what is smallest
 	for _, found := range v.violations[id] {
-		ranked = append(ranked, ix.withOperation(found, v.contexts[found.Sentence]))
+		ranked = append(ranked, ix.withOperation(found, v.causes[found.Sentence]))
 		res.addViolation(ranked[len(ranked)-1])
 	}
 	res.violations = ranked[:min(len(ranked), verdict.MaxViolations)]

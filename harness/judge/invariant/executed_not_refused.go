@@ -49,7 +49,7 @@ var executedNotRefused = Invariant{
 			}
 			res.countCheckedIn(sc.faults)
 			refused := sc.find(func(a *attempt) bool {
-				return slices.Contains(executed, a.op.request) && ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a)
+				return slices.Contains(executed, a.op.request) && ix.wronglyRefuses(sc, a)
 			})
 			if refused == nil {
 				continue
@@ -64,7 +64,7 @@ var executedNotRefused = Invariant{
 			}
 			list, _ := ix.executions(sc)
 			if len(list) == 0 {
-				list = chargeExecutions(sc.charges)
+				list = append(chargeExecutions(sc.charges), ix.ownedExecutions(sc)...)
 			}
 			rows, shown := exampleRows(list), ""
 			if len(rows) > 0 && rows[0].ID != executionInChanges {
@@ -124,7 +124,7 @@ func (ix *index) executedRequests(sc *scope) (list []uint64) {
 			rows = chargeExecutions(sc.charges)
 		}
 	}
-	for _, e := range rows {
+	for _, e := range append(rows, ix.ownedExecutions(sc)...) {
 		if op := ix.operation(e.op); op != nil && sc.includes(op) {
 			add(op.request)
 		} else if len(sc.ops()) > 0 && !sc.hasOtherRequests() {
@@ -137,6 +137,11 @@ func (ix *index) executedRequests(sc *scope) (list []uint64) {
 // hasOtherRequests says whether the key was used for different requests.
 func (s *scope) hasOtherRequests() bool {
 	return slices.ContainsFunc(s.ops(), func(op *operation) bool { return op.request != s.ops()[0].request })
+}
+
+// wronglyRefuses says whether an answer is wrong if its request was executed.
+func (ix *index) wronglyRefuses(sc *scope, a *attempt) bool {
+	return ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a)
 }
 
 // refuses says whether an answer tells the client for good that its action was not done, and is not what the contract answers to a used key.

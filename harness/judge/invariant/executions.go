@@ -25,7 +25,7 @@ type source struct {
 	call   *evidence.Call
 	named  *evidence.Execution // in another source than the first, whose name is in
 	in     string
-	told   *history.Row // see findToldRows
+	owned  *history.Row // a captured change
 }
 
 func (s source) row() history.Row {
@@ -36,8 +36,8 @@ func (s source) row() history.Row {
 		return auditRow(s.audit)
 	case s.call != nil:
 		return callRow(s.call)
-	case s.told != nil:
-		return *s.told
+	case s.owned != nil:
+		return *s.owned
 	case s.named != nil:
 		r := row("evidence."+s.in, s.named.ID)
 		for name, value := range s.named.Columns {

@@ -7,6 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // forever is the end of what is not known to have ended.
@@ -169,17 +170,18 @@ type scope struct {
 	records   []*evidence.Record
 	charges   []*evidence.Charge
 	calls     []*evidence.Call // to other services
-	told      *toldRows        // nil for most
-	disturbed bool             // overlapped a fault of any kind, with a margin, or was slow
-	outage    bool             // overlapped a fault that may have struck the key store, or the server counted it as out
-	off       bool             // overlapped a time when the middleware was switched off
-	expiring  bool             // lasted longer than its records live: a key may then run again
-	erased    bool             // its user was erased during the run
-	faults    []int            // ids of those that its attempts may have felt
-	unsafe    int              // how many of its attempts are unsafe
-	gone      bool             // half of a divided scope: its rows were lost with the old database
-	whole     *scope           // of a half; nil for a whole one
-	lives     int              // how often its record may have begun anew: once, and once more for each expiry that is noted
+	number    effect.Owner     // its place in index.scopes
+	form      effect.Form
+	disturbed bool   // overlapped a fault of any kind, with a margin, or was slow
+	outage    bool   // overlapped a fault that may have struck the key store, or the server counted it as out
+	off       bool   // overlapped a time when the middleware was switched off
+	expiring  bool   // lasted longer than its records live: a key may then run again
+	erased    bool   // its user was erased during the run
+	faults    []int  // ids of those that its attempts may have felt
+	unsafe    int    // how many of its attempts are unsafe
+	gone      bool   // half of a divided scope: its rows were lost with the old database
+	whole     *scope // of a half; nil for a whole one
+	lives     int    // how often its record may have begun anew: once, and once more for each expiry that is noted
 }
 
 // mustExecuteOnce says whether the contract promises at most one execution for this scope, whatever happened. It does for a key of a user, on a

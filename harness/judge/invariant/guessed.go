@@ -78,7 +78,6 @@ func (ix *index) doubtGuesses(in Input) {
 			}
 		}
 	}
-	ix.doubtLostEffects()
 }
 
 // Faults are those of a run.

@@ -148,12 +148,14 @@ func harmOfExecutions(n int, first history.Row) string {
 // only be a log of the doubled work.
 func withWorstPlace(v violation, differences []effect.Difference) violation {
 	doubled := slices.DeleteFunc(slices.Clone(differences), func(d effect.Difference) bool {
-		return d.Class != effect.Effect || !d.More || d.During != effect.Tested
+		return d.Class != effect.Effect || !d.More || d.During != effect.Tested || d.Route != "" && d.Route != v.Endpoint
 	})
 	if len(v.Rows) == 0 || v.Rows[0].In == "" || len(doubled) == 0 {
 		return v
 	}
-	own := slices.IndexFunc(doubled, func(d effect.Difference) bool { return d.Place == effect.Place{Table: v.Rows[0].In} })
+	own := slices.IndexFunc(doubled, func(d effect.Difference) bool {
+		return d.Place == effect.Place{Table: v.Rows[0].In} || nameOfDifference(d) == v.Harms
+	})
 	if own >= 0 && doubled[own].Rank <= doubled[0].Rank {
 		addOthers(&v, slices.Delete(doubled, own, own+1))
 		return v
@@ -177,7 +179,7 @@ func withDoubledAmount(v violation, differences []effect.Difference) violation {
 // changedRows are the changes that show a difference.
 func changedRows(d effect.Difference) (rows []history.Row) {
 	for _, e := range d.Example {
-		rows = append(rows, history.Row{Table: e.Table, In: e.Table, ID: e.Row, Fields: e.Values})
+		rows = append(rows, *rowOfExample(e))
 	}
 	return rows
 }

@@ -29,6 +29,7 @@ type index struct {
 	limits    Limits
 	set       *evidence.Set
 	effects   effectVerdict
+	works     works
 	controls  []effect.Window // see Input
 	replays   *evidence.Replays
 	ops       pile.Of[operation] // by id, without those on shelves
@@ -87,7 +88,7 @@ func newIndex(in Input) *index {
 		removed:      map[name]bool{}, crash: crash{safe: -1, strike: -1},
 	}
 	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]result.Question{}}
-	ix.effects, ix.controls = judgeEffects(in.Effects), in.Controls
+	ix.controls = in.Controls
 	for _, body := range in.Contract.Meanings.InProgress {
 		ix.passing[ix.bodies.hash([]byte(body))] = true
 	}
@@ -118,7 +119,8 @@ func newIndex(in Input) *index {
 	ix.markExceptions()
 	ix.splitAtCrash()
 	ix.compareReplays()
-	ix.findToldRows(in)
+	ix.effects = judgeEffects(ix.compareTraffic(in))
+	ix.doubtLostEffects()
 	return ix
 }
 
@@ -207,7 +209,7 @@ func (ix *index) scopeOf(n name) *scope {
 		return s
 	}
 	s := &scope{name: n, route: ix.routes[n.endpoint], noKeys: ix.contract.NoKeys, noUsers: ix.contract.NoUsers}
-	s.traced = ix.contract.Traced
+	s.traced, s.number = ix.contract.Traced, effect.Owner(len(ix.scopes))
 	ix.scopes = append(ix.scopes, s)
 	if n.key != "" {
 		ix.named[n] = s

@@ -97,6 +97,9 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, res *chec
 	}
 	if inv.judge(ix, res); lacks >= 0 {
 		res.looked = int64(ix.effects.Operations)
+		if slices.ContainsFunc(ix.scopes, func(sc *scope) bool { return !ix.isTraced(sc) }) {
+			f.Unit = "executions, by their sums"
+		}
 	}
 	sure := res.doubt == "" || res.asked
 	ix.effects.addTo(ix, inv.ID, res)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -57,14 +56,22 @@ func TrustsAlreadyDone(c contract.Contract, status int) bool {
 	return c.Refuses(contract.Repeated, status) && !c.Refuses(contract.SameInFlight, status) && c.StaleAfter == 0
 }
 
-// judgeAlreadyDone looks for the work of a key that got only errors, and then the answer of a repetition.
-func (ix *index) judgeAlreadyDone(sc *scope, res *checked) {
-	told := sc.find(func(a *attempt) bool { return a.already })
-	if told == nil || told.op.once || !sc.rulesApply() || sc.route.Evidence.Orders == 0 || ix.set.Orders == nil || sc.gone {
-		return
-	}
+// toldAlreadyDone is the answer of a repetition to a key that got only errors before; nil for any other key.
+func (s *scope) toldAlreadyDone() *attempt {
+	told := s.find(func(a *attempt) bool { return a.already })
 	isOther := func(a *attempt) bool { return a.op.request != told.op.request || !a.already && !a.open() }
-	if sc.find((*attempt).open) == nil || sc.find(isOther) != nil {
+	if told == nil || told.op.once || s.find((*attempt).open) == nil || s.find(isOther) != nil {
+		return nil
+	}
+	return told
+}
+
+const harmOfLostRetry = "A retry was refused as a duplicate, but its work was lost"
+
+// judgeAlreadyDone looks for the work of such a key in the evidence.
+func (ix *index) judgeAlreadyDone(sc *scope, res *checked) {
+	told := sc.toldAlreadyDone()
+	if told == nil || !sc.rulesApply() || sc.route.Evidence.Orders == 0 || ix.set.Orders == nil || sc.gone {
 		return
 	}
 	if res.countCheckedIn(sc.faults); len(sc.orders) > 0 {
@@ -77,8 +84,7 @@ func (ix *index) judgeAlreadyDone(sc *scope, res *checked) {
 	}
 	v := sc.violation(fmt.Sprintf("%s was %s, like the repetition of a whole execution, but the evidence shows none.", sc, told.answered()),
 		sc.find((*attempt).open), told)
-	v.Harm, v.Harms = "A retry was refused as a duplicate, but its work was lost", nameOfLoss(false)
+	v.Harm, v.Harms = harmOfLostRetry, nameOfLoss(false)
 	v.Expected, v.Seen = "exactly 1 execution", "no execution"
-	res.addViolationIn(sc.faults, v)
-	res.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.Missing++ })
+	res.addLoss(sc, v)
 }

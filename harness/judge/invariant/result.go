@@ -15,6 +15,7 @@ type violation = verdict.Violation
 // checked is what one invariant has looked at and found.
 type checked struct {
 	harms   []string // of all violations, each once
+	routes  []string // likewise
 	mayFail bool     // one of them is more than a wrong answer
 
 	looked     int64
@@ -68,6 +69,9 @@ func (r *checked) addViolation(v violation) {
 	if !slices.Contains(r.harms, v.Harms) {
 		r.harms = append(r.harms, v.Harms)
 	}
+	if !slices.Contains(r.routes, v.Endpoint) {
+		r.routes = append(r.routes, v.Endpoint)
+	}
 	if v.Key != "" {
 		r.keys = append(r.keys, maphash.Comparable(keySeed, name{key: v.Key, user: v.User, endpoint: v.Endpoint}))
 	}
@@ -114,7 +118,7 @@ func (r *checked) finish(f *verdict.Finding, partial string) {
 	f.Looked, f.Count, f.Violations, f.FirstNS = r.looked, r.count, r.violations, r.first
 	switch {
 	case r.count > 0:
-		f.Status, f.Why = result.Violated, r.doubt
+		f.Status, f.Why, f.Routes = result.Violated, r.doubt, r.routes
 		for i := range f.Violations {
 			f.Violations[i].OfAnswer = !r.mayFail && r.doubt == "" && partial == ""
 		}

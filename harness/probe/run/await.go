@@ -3,13 +3,12 @@ package run
 import (
 	"context"
 	"fmt"
+	"math/big"
 	"path/filepath"
 	"slices"
-	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/base/linger"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
@@ -30,7 +29,6 @@ func (r *run) checkRestarts(ctx context.Context) error {
 
 // awaitEffects ends the traffic. Work that is unfinished keeps the run from passing.
 func (r *run) awaitEffects(ctx context.Context) (err error) {
-	owners := sync.OnceValue(r.rowOwners)
 	r.ended, err = r.ops.End(ctx, operation.Load, operation.Sent{Traffic: &wait.Traffic{
 		Faults:        len(r.Scenario.Faults) > 0,
 		KilledServers: slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" }),
@@ -39,7 +37,7 @@ func (r *run) awaitEffects(ctx context.Context) (err error) {
 		Acked:         r.ackedKeys,
 		EndLeases:     r.endLeases,
 		Effects: func(ctx context.Context) ([]string, int, error) {
-			keys, err := r.readEffects(ctx, owners())
+			keys, err := r.readEffects(ctx)
 			return keys, r.callsSoFar(), err
 		},
 		Waits: func() func() {
@@ -74,25 +72,26 @@ func (r *run) hasWorkerKill() bool {
 
 // ackedKeys are the keys that were answered with success and must have an effect.
 func (r *run) ackedKeys() (map[string]bool, error) {
-	keys, out := map[int64]string{}, map[string]bool{}
-	for o := range r.plan.Operations() {
-		if route, _ := r.contract.Route(o.Route); o.Key != "" && (route.Evidence.Orders > 0 || route.Evidence.Charge) {
-			keys[o.ID] = o.Key
-		}
-	}
+	var succeeded big.Int // a bit for each operation
 	for e, err := range history.Scan(filepath.Join(r.Dir, FileHistory)) {
 		if err != nil {
 			return nil, err
 		}
-		if a := e.Attempt; a != nil && keys[a.Op] != "" && r.succeeded(a) {
-			out[keys[a.Op]] = true
+		if a := e.Attempt; a != nil && succeeded.Bit(int(a.Op)) == 0 && r.succeeded(a) {
+			succeeded.SetBit(&succeeded, int(a.Op), 1)
+		}
+	}
+	out := map[string]bool{}
+	for o := range r.plan.Operations() {
+		if route, _ := r.contract.Route(o.Route); o.Key != "" && succeeded.Bit(int(o.ID)) == 1 && (route.Evidence.Orders > 0 || route.Evidence.Charge) {
+			out[o.Key] = true
 		}
 	}
 	return out, nil
 }
 
 // readEffects lists the key of each execution that the sources show.
-func (r *run) readEffects(ctx context.Context, owners service.Owners) (keys []string, err error) {
+func (r *run) readEffects(ctx context.Context) (keys []string, err error) {
 	if r.Target.Evidence.By == target.ByOperation {
 		set, err := evidence.Read(ctx, r.bed.EvidenceDSN(), evidence.Queries{Orders: r.Target.Evidence.Executions})
 		for _, o := range set.Orders {
@@ -101,6 +100,7 @@ func (r *run) readEffects(ctx context.Context, owners service.Owners) (keys []st
 		return keys, err
 	}
 	for _, name := range r.client.Sources() {
+		owners := r.rowOwners()
 		list, err := r.client.ReadSource(ctx, name, owners)
 		if err != nil {
 			return nil, err

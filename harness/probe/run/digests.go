@@ -13,7 +13,7 @@ import (
 )
 
 // judgedFiles are the files that a verdict follows from.
-var judgedFiles = []string{FileScenario, FileContract, FilePlan, FileHistory, FileEvidence, fileEffects}
+var judgedFiles = []string{FileScenario, FileContract, FilePlan, FileHistory, FileEvidence, fileEffects, fileChanges}
 
 // digestFiles returns the digests of all files in a run directory except run.json. Reports are written later, and may be written again at any time.
 func digestFiles(dir string) (map[string]verdict.Digest, error) {

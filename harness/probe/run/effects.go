@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ const fileEffects = "effects.json.gz"
 func (r *run) runControls(ctx context.Context) error {
 	r.openObserver(ctx)
 	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
+	r.controls.LearnRoutes(ctx, r.client, r.furtherRequests())
 	r.Target = r.ops.Waits().Complete(r.Target) // for the testbed of a serial control
 	if r.lender.Known.Check != nil {            // a stage with a testbed of its own must not ask what the check has settled
 		r.controls.Experiment(ctx, r.client)
@@ -55,7 +57,7 @@ func (r *run) readControls(ctx context.Context) (err error) {
 	if does := model.OneRequest(); len(does) > 0 {
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "one " + r.Target.Words().Request, Value: strings.Join(does, ", ")})
 	}
-	if r.observer.FindWitness(r.otherMarks()...) != "" {
+	if r.observer.FindWitness() != "" {
 		r.client.Captured = r.observer.Executions
 	}
 	if e := r.Target.Evidence; e.Metrics != "" && e.By == target.ByOperation && !r.Target.Running() {
@@ -66,13 +68,30 @@ func (r *run) readControls(ctx context.Context) (err error) {
 	return ctx.Err()
 }
 
-// otherMarks has the value of {{unique}}, if each body sends it. The trials of a test change that value, and share their
-// witness with its scenarios.
-func (r *run) otherMarks() []effect.Mark {
-	if r.shared || !r.Target.AlwaysSendsUnique() {
+// furtherRequests lists those of the scenario that need controls of their own.
+func (r *run) furtherRequests() (list []controls.Asked) {
+	if r.Target.Running() || r.Target.Evidence.By == target.ByOperation {
 		return nil
 	}
-	return []effect.Mark{target.Token}
+	for _, phase := range r.Scenario.Workload.Phases {
+		mix := phase.Mix
+		if len(mix) == 0 {
+			mix = map[string]int{contract.ServiceRoute: 1}
+		}
+		for _, name := range slices.Sorted(maps.Keys(mix)) {
+			e, found := r.Target.Endpoint(name)
+			if !found || mix[name] == 0 {
+				continue
+			}
+			for _, kind := range []target.Kind{target.Usual, target.Other} {
+				isListed := func(a controls.Asked) bool { return a.Endpoint.Name() == e.Name() && a.Kind == kind }
+				if (kind == target.Usual || phase.Shape == "rivals") && !slices.ContainsFunc(list, isListed) {
+					list = append(list, controls.Asked{Endpoint: e, Kind: kind})
+				}
+			}
+		}
+	}
+	return list
 }
 
 func (r *run) openObserver(ctx context.Context) {
@@ -119,12 +138,12 @@ func (r *run) afterTraffic(restarts bool) operation.Operation {
 	}, 0)
 }
 
-// isConvicted reports whether the saved evidence shows a lost or a repeated execution. If totals were judged too, their
-// findings do not count, since they rest on the comparison that would be left out.
-func isConvicted(v verdict.Verdict, withTotals bool) bool {
+// isConvicted reports whether the saved evidence shows a lost or a repeated execution. Findings of the totals do not
+// count, since they rest on the comparison that would be left out.
+func isConvicted(v verdict.Verdict) bool {
 	return slices.ContainsFunc(v.Findings, func(f verdict.Finding) bool {
 		return f.Status == result.Violated && (f.Invariant == "at-most-once" || f.Invariant == "acked-durable") &&
-			(!withTotals || slices.ContainsFunc(f.Violations, standsAlone))
+			slices.ContainsFunc(f.Violations, standsAlone)
 	})
 }
 
@@ -149,7 +168,7 @@ func loadEffects(dir string) (facts effect.Facts, err error) {
 
 // addEffects compares the effects in a run directory. Runs of version 1 have no such file: their evidence holds the
 // results of their comparisons.
-func addEffects(in *invariant.Input, dir string, run verdict.Run, declare func(*effect.Declared)) {
+func addEffects(in *invariant.Input, dir string, run verdict.Run, declare func(*effect.Declared), unread *error) {
 	_, written := run.Digests[fileEffects]
 	facts, err := loadEffects(dir)
 	switch {
@@ -160,11 +179,6 @@ func addEffects(in *invariant.Input, dir string, run verdict.Run, declare func(*
 		return
 	}
 	declare(&facts.Declared)
-	in.Effects = effect.Classify(facts).CompareRun()
+	in.Traffic = &invariant.Traffic{Model: effect.Classify(facts), Changes: changesOf(dir, facts, unread)}
 	in.Controls = slices.DeleteFunc(slices.Clone(facts.Controls), func(w effect.Window) bool { return w.Kind == effect.Serial })
-	in.NewRows = func() effect.NewRows { // few runs need them, so they are not kept
-		facts, _ := loadEffects(dir) // it was read a moment ago
-		declare(&facts.Declared)
-		return effect.Classify(facts).NewRows()
-	}
 }

@@ -96,7 +96,8 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
 	}
-	addEffects(&in, dir, run, func(d *effect.Declared) { declare(d); guesses.DeclarePlaces(d) })
+	var unreadChanges error
+	addEffects(&in, dir, run, func(d *effect.Declared) { declare(d); guesses.DeclarePlaces(d) }, &unreadChanges)
 	for _, phase := range scenario.Workload.Phases {
 		if phase.Refused > 0 {
 			in.Refusing = append(in.Refusing, phase.Name)
@@ -130,11 +131,15 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 	if len(damage.found) > 0 {
 		v.DistrustGates(damage.found[0])
 	}
+	if unreadChanges != nil { // work would seem lost
+		damage.changed = cmp.Or(damage.changed, "the captured changes could not be read: "+unreadChanges.Error())
+	}
 	if damage.changed != "" {
 		v.Distrust(damage.changed)
 	} else if run.TooRedacted {
 		v.Distrust(tooRedacted)
 	}
+	run.Weigh()
 	run.Files, err = listFiles(dir)
 	return run, err
 }

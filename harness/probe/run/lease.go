@@ -57,6 +57,7 @@ func (r *run) takeCalibration(ctx context.Context) (err error) {
 	if !slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
 		pace.Effects = 0
 	}
+	r.controls.LearnRoutes(ctx, r.client, nil)
 	return errors.Join(r.saveMeanings(r.contract.Meanings), r.readControls(ctx), r.fitScenario(pace))
 }
 

@@ -133,7 +133,7 @@ func (o Options) merge(ctx context.Context, shares []verdict.Run, dirs []string)
 func (r *run) join(shares []verdict.Run, dirs []string) error {
 	started := slices.MinFunc(shares, func(a, b verdict.Run) int { return a.Started.Compare(b.Started) }).Started
 	facts := &r.facts
-	facts.Network = shares[0].Network
+	facts.Network, facts.Terms = shares[0].Network, shares[0].Terms
 	facts.Started, facts.Facts, facts.Processes = started, shares[0].Facts, shares[0].Processes
 	facts.Facts = append(facts.Facts, verdict.Fact{Name: "load generators", Value: fmt.Sprintf("%d shares", len(shares))})
 

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -60,6 +61,8 @@ type Options struct {
 	Doubts   []string        // why the caller doubts the verdict; with any, it is never held
 	Progress Progress        // nil shows nothing
 
+	Terms     result.Terms
+	Strict    bool          // the command that repeats the run must say so
 	Bundled   bool          // the command that repeats the run must ask for the bundled server
 	P99       time.Duration // adds a gate on the service time of undisturbed requests, if not 0
 	MaxErrors *float64      // overrides the scenario's limit on errors; nil keeps it

@@ -68,6 +68,8 @@ func (p *publisher) learn(name string) error {
 		return err
 	case fileEffects:
 		return journal.Read(path, func(f effect.Facts) { p.secrets.Learn(f) })
+	case fileChanges:
+		return journal.Read(path, func(changes []effect.Change) { p.secrets.Learn(changes) })
 	default:
 		return p.secrets.LearnFile(path)
 	}
@@ -122,6 +124,9 @@ func (p *publisher) copy(name string) (changed bool, err error) {
 		return changed, err
 	case fileEffects:
 		err := journal.Copy(from, to, func(f effect.Facts) effect.Facts { return redacted(p.secrets, f, &changed) })
+		return changed, err
+	case fileChanges:
+		err := journal.Copy(from, to, func(changes []effect.Change) []effect.Change { return redacted(p.secrets, changes, &changed) })
 		return changed, err
 	default:
 		return p.secrets.CopyFile(from, to)

@@ -108,6 +108,7 @@ func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, er
 			return nil, err
 		}
 		mirrored = r.controls.Mirror(ctx, controls.WithClient(r.client), of.controls)
+		r.controls.LearnRoutes(ctx, r.client, of.furtherRequests())
 	}
 	if err = r.setUp(ctx); !r.shared || len(r.Target.Setup) > 0 {
 		r.settle(ctx)

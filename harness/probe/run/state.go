@@ -96,11 +96,14 @@ func (o Options) newFacts() verdict.Run {
 	if o.Bundled {
 		command = append(command, "--bundled")
 	}
+	if o.Strict {
+		command = append(command, "--strict")
+	}
 	command = append(command, o.gateFlags()...)
 	return verdict.Run{
 		Schema: verdict.RunSchema, Tool: Version(), Scenario: o.Scenario.Name, Summary: o.Scenario.Summary, Seed: o.Seed, Share: o.Share,
 		Reproduce: cmp.Or(o.Again, strings.Join(command, " ")), Variant: o.Variant, Subject: subject, Target: o.Target.PathArgument(),
-		Consumer: o.Target.Consumes(),
+		Consumer: o.Target.Consumes(), Terms: o.Terms,
 	}
 }
 

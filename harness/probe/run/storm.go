@@ -125,6 +125,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.RecoveryAfterFault()+time.Second), Every: settle.Every},
 	}
 	var sent loadgen.Result
+	stopSpill := r.spill(ctx)
 	if remote {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
@@ -133,7 +134,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		sent, err = loadgen.Run(ctx, r.stoppingAtLimit(shown, stop))
 		endShown()
 	}
-	if err != nil {
+	if err = errors.Join(err, stopSpill()); err != nil {
 		stopFaults() // they may wait for a phase
 	}
 	<-healed

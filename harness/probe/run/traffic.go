@@ -9,6 +9,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
@@ -29,6 +31,7 @@ func (r *run) beginTraffic(ctx context.Context) error {
 	if slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return strings.HasPrefix(f.Kind, "postgres-") }) {
 		r.observer.NoteDatabaseCrash()
 	}
+	r.decideOnSpill()
 	return r.ops.Begin(ctx, operation.Load, nil)
 }
 
@@ -39,6 +42,17 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if !r.observer.Active() {
 		return nil
 	}
+	traffic.Faultless = len(r.Scenario.Faults) == 0 && !r.Scenario.NeedsHold()
+	if r.observer.Facts().Spilled {
+		r.observer.Update(func(f *effect.Facts) { f.Traffic = &traffic })
+		if sofar, err := r.judgeSoFar(ctx); err != nil || sofar.Verdict.ByOwners {
+			return err
+		}
+		var err error
+		if traffic.Changes, err = r.unspill(); err != nil {
+			return err
+		}
+	}
 	sorted, err := r.sortOperations(set)
 	if err != nil {
 		return err
@@ -48,7 +62,6 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err := r.checkStart(ctx, traffic.Done); err != nil {
 		return err
 	}
-	traffic.Faultless = len(r.Scenario.Faults) == 0 && !r.Scenario.NeedsHold()
 	if len(r.Scenario.Faults) > 0 {
 		traffic.Operations = r.observer.AllowForFailedJobs(traffic, givenUp)
 		traffic.Operations = r.observer.AllowForLostJobs(traffic)
@@ -60,25 +73,22 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		}
 	})
 	compared := r.observer.Model().CompareRun()
-	if compared.NeedsSerial {
-		r.explainByTick(ctx, traffic)
-		compared = r.observer.Model().CompareRun()
-	}
 	if !compared.NeedsSerial {
 		return nil
 	}
-	r.checkQuota(ctx)
-	if set.Orders == nil { // the answers may name rows of the traffic
-		if err := saveEffects(r.Dir, r.observer.Facts()); err != nil {
-			return err
-		}
+	sofar, err := r.judgeSoFar(ctx)
+	if err != nil || sofar.Verdict.ByOwners {
+		return err
 	}
-	sofar, err := judge(r.Dir, r.facts)
-	if err == nil && isConvicted(sofar.Verdict, set.Orders == nil) && !compared.MayRekey { // the evidence alone does not show that doubt
+	if r.explainByTick(ctx, traffic); !r.observer.Model().CompareRun().NeedsSerial {
+		return nil
+	}
+	r.checkQuota(ctx)
+	if isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
 		return nil
 	}
-	if err := r.giveBack(ctx, sofar, err); err != nil { // a serial control takes its place
+	if err := r.giveBack(ctx, sofar, nil); err != nil { // a serial control takes its place
 		return err
 	}
 	r.Progress.Phase("compare effects", 0)
@@ -94,6 +104,19 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		}
 	}
 	return nil
+}
+
+// judgeSoFar judges the run as if no serial control were to follow. If none will, a quota may still explain a loss.
+func (r *run) judgeSoFar(ctx context.Context) (verdict.Run, error) {
+	if err := saveEffects(r.Dir, r.observer.Facts()); err != nil {
+		return verdict.Run{}, err
+	}
+	sofar, err := judge(r.Dir, r.facts)
+	isLoss := func(f verdict.Finding) bool { return f.Invariant == "acked-durable" && f.Status == result.Violated }
+	if sofar.Verdict.ByOwners && slices.ContainsFunc(sofar.Verdict.Findings, isLoss) {
+		r.checkQuota(ctx)
+	}
+	return sofar, err
 }
 
 func (r *run) checkQuota(ctx context.Context) {

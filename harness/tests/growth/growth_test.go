@@ -104,7 +104,7 @@ func array(b *testing.B, items int) func() {
 		facts.Controls = append(facts.Controls, order(effect.Fresh, n), order(effect.Repetition, n))
 	}
 	return func() {
-		if m := effect.Classify(facts); m.Witness(1, effect.ByKey) == nil || len(m.Compare(tested).Differences) > 0 {
+		if m := effect.Classify(facts); m.Witness(1) == nil || len(m.Compare(tested).Differences) > 0 {
 			b.Fatal("a correct service has no witness, or has a difference")
 		}
 	}

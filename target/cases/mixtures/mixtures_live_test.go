@@ -1,0 +1,81 @@
+//go:build live
+
+package main
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/target/internal/cases"
+)
+
+var (
+	count = flag.Int("mixtures", 3, "how many mixtures to run")
+	seed  = flag.Uint64("seed", 1, "of the mixtures")
+	keep  = flag.String("keep", "", "absolute path of a folder for the projects and their runs")
+)
+
+func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "service")
+	cases.Run(t, ".", nil, "go", "build", "-o", program).Expect(t, 0)
+	for n := range *count {
+		m, wrong := draw(*seed, n)
+		name := fmt.Sprintf("%02d-%s", n, cmp.Or(m.Mistake, "correct"))
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := filepath.Join(cmp.Or(*keep, t.TempDir()), name)
+			must(t, os.RemoveAll(dir))
+			must(t, os.MkdirAll(dir, 0o755))
+			for file, text := range map[string]string{"idemstorm.yaml": m.targetFile(program), "schema.sql": m.schema(), "mixture.yaml": m.scenario()} {
+				must(t, os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644))
+			}
+			got := cases.Run(t, dir, nil, "idemstorm", "run", "mixture.yaml", "--out", "out", "--seed", fmt.Sprint(1+n))
+			ended := time.Now()
+			got.Expect(t, min(1, len(m.Mistake)))
+			run, err := verdict.Load(filepath.Join(dir, "out", "mixture"))
+			must(t, err)
+			t.Logf("verdict %.1f s after the last answer; by owners: %t", ended.Sub(run.Started.Add(run.Took)).Seconds(), run.Verdict.ByOwners)
+			if why := m.misjudged(wrong, run.Verdict); why != "" {
+				t.Errorf("%s\n%s", why, got.Output)
+			}
+		})
+	}
+}
+
+// misjudged is "" if a violation has the true route and harm, and none names another route.
+func (m Mixture) misjudged(wrong mistake, v verdict.Verdict) string {
+	route, broken := m.route(m.At)
+	found := !broken
+	for _, f := range v.Findings {
+		for _, shown := range f.Violations {
+			if shown.Endpoint != "" && !strings.HasPrefix(shown.Endpoint, "POST /"+route.Name) {
+				return fmt.Sprintf("%s accuses %s, but the mistake is at %s", f.Invariant, shown.Endpoint, route.Name)
+			}
+			isNamed := func(harm string) bool {
+				return slices.ContainsFunc(result.SplitNames(shown.Harms), func(name string) bool { return strings.HasPrefix(name, m.fill(harm)) })
+			}
+			isTrue := cmp.Or(wrong.check, f.Invariant) == f.Invariant && (wrong.harms == nil || slices.ContainsFunc(wrong.harms, isNamed))
+			found = found || isTrue && shown.Endpoint != ""
+		}
+	}
+	if !found {
+		return m.fill(fmt.Sprintf("no violation of %s at %s names one of %q", wrong.check, route.Name, wrong.harms))
+	}
+	return ""
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

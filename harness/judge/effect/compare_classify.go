@@ -30,7 +30,7 @@ func (c *comparer) report(a aspect, found mismatch) {
 		return
 	}
 	d.Queue, d.State = c.isQueue(a, d), d.State || !d.Usual && !d.Sum && c.work.changesWithState(c.got, a.Place)
-	unfinished := a.quantity == added && d.More && c.hasUnfinishedRows(a)
+	unfinished := a.quantity == added && d.More && c.hasUnfinishedRows(a) && !c.rules.isAudit(a.Table)
 	if unfinished && slices.Contains(c.declared.Counted, a.Table) { // the query says which rows are executions
 		c.result.excuse(a.Place, byEvidence)
 		return

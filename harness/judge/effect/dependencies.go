@@ -237,7 +237,15 @@ func (dp *dependencies) recordsWork(table string) bool {
 	repeated := countChanges(repetitions...)
 	isWork := func(c Change) bool { return repeated[c.TableName()] == 0 }
 	isApart := func(w *measured) bool { return !w.commitsWith(table, isWork) }
-	return !slices.ContainsFunc(dp.controls.fresh, isApart) && dp.namesOperation(table)
+	return !slices.ContainsFunc(dp.controls.fresh, isApart) && (dp.namesOperation(table) || dp.namesPath(table))
+}
+
+// namesPath reports whether the new rows of a table have an id from the path of each request.
+func (dp *dependencies) namesPath(table string) bool {
+	fresh, _ := dp.facts.singleRequests()
+	return len(fresh) >= leastFresh && slices.ContainsFunc((&form{fresh: fresh, seesPath: true}).learnLinks(nil), func(l link) bool {
+		return l.access == access{table, added} && l.origin == fromRequest && strings.HasPrefix(l.name, "path ")
+	})
 }
 
 // isSameKind compares the column of kinds. Without one, the rows must agree in all the words that both have.

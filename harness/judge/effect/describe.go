@@ -57,6 +57,7 @@ func (ds *describer) newDifference(a aspect, during Kind, seen ...*tally) Differ
 		Mail:       ds.controls.mailTitle(a.Table),
 		Undeclared: slices.Contains(ds.declared.UndeclaredCalls, a.Table),
 	}
+	d.SameKind = a.quantity == added && ds.rules.isAudit(a.Table)
 	if ds.names.kinds.isKind(a.Table) {
 		d.KindIn = ds.names.kinds.stored(a.Table)
 		d.Renewed = d.Renewed || ds.answers.isKindOfMainRows(a.Table)

@@ -62,7 +62,7 @@ type Difference struct {
 	Stays     bool     // its surplus rows were not deleted again, as those of a queue would be
 	Carries   bool     // its new rows hold an amount that was asked for or answered
 	Renewed   bool     // executions insert rows there, though they may remove as many, or give them another kind
-	SameKind  bool     // a repetition writes the kind of row by which an execution records its work
+	SameKind  bool     // its rows are of the kind by which an execution records its work
 	KindIn    string   // the table, if the place is one kind of its rows
 	Faultless bool     // no fault has struck its window
 	Amounts   []string // of new rows: the columns with the same number in each repetition

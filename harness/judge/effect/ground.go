@@ -57,7 +57,7 @@ func (gr *groundSet) findGround(a aspect) ground {
 	d, store := gr.declared, gr.tables.stores[a.Table]
 	_, isID := gr.idColumns.numbering[a.Place]
 	switch {
-	case a.In(d.Once), slices.Contains(d.OnceCalls, a.Table), a.Column == "" && slices.Contains(d.Counted, a.Table):
+	case a.In(d.Once), slices.Contains(d.OnceCalls, a.Table), a.Column == "" && (slices.Contains(d.Counted, a.Table) || gr.rules.isAudit(a.Table)):
 		return declaredWork
 	case store == Calls:
 		return gr.calls.groundOfCall(a.Table)

@@ -183,6 +183,12 @@ func (rs *ruleSet) findReplayRecord() string {
 	return kind
 }
 
+// isAudit reports whether the rows of a table are those that the profile demands once for each execution.
+func (rs *ruleSet) isAudit(table string) bool {
+	return rs.replayRecord != "" && table == rs.names.kinds.stored(rs.replayRecord) &&
+		talliesOf(rs.controls.fresh, rowsOf(table, added)).all((*tally).nonzero)
+}
+
 // isBesideAnswer reports whether a place is set aside with the row of the stored answer.
 func (rs *ruleSet) isBesideAnswer(a aspect) bool {
 	return rs.answers.answerStores[a.Table] && slices.Contains([]*rule{byStoredAnswer, byExpiry, byEvidence}, rs.ruleFor(a))

@@ -29,8 +29,8 @@ const (
 // source is one kind of mark.
 type source struct {
 	origin giver
-	name  string // the field of the request, the member of the answer, or the table
-	route string // of an answer
+	name   string // the field of the request, the member of the answer, or the table
+	route  string // of an answer
 }
 
 // link says that a mark stands at a path of the rows that an operation writes.

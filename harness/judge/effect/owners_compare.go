@@ -79,19 +79,19 @@ func (p *part) surplus(most int, asUsual bool) (s step, each []Change) {
 	return s, nil
 }
 
-// lack finds the worst main step, if all of them were made less often than the answers promise, and nothing was done
-// in their place. Neither may a job still be due.
+// lack finds the worst step that was made less often than the answers promise. No rule of the service can explain that
+// for an audit row, or if all main steps are missing and nothing was done in their place.
 func (p *part) lack() (s step, found bool) {
 	isMade := func(s step) bool {
-		return s.main && len(firstOfEachTransaction(p.changes, p.form.find(s, p.changes))) >= p.expected.Least*s.transactions
+		return len(firstOfEachTransaction(p.changes, p.form.find(s, p.changes))) >= p.expected.Least*s.transactions
 	}
 	isMore := func(d Difference) bool { return d.More }
-	if p.expected.Excused || p.declared.MayHaveJobs() || slices.ContainsFunc(p.form.steps, isMade) ||
-		slices.ContainsFunc(p.result.Differences, isMore) {
+	if p.expected.Excused || p.declared.MayHaveJobs() || slices.ContainsFunc(p.result.Differences, isMore) {
 		return s, false
 	}
+	lacksMain := !slices.ContainsFunc(p.form.steps, func(s step) bool { return s.main && isMade(s) })
 	for _, d := range p.proven(false) {
-		if s, found := p.form.stepAt(d); found && s.main {
+		if s, found := p.form.stepAt(d); found && !isMade(s) && (s.main && lacksMain || p.rules.isAudit(s.Table)) {
 			return s, true
 		}
 	}

@@ -14,8 +14,12 @@ type Outcome struct {
 	Decided    bool
 	Works      map[Owner]*Work // of the operations that did not simply do as they were told
 	Summed     map[Owner]bool  // their work has no marks, so only sums were compared
+	Open       map[Owner]bool  // the controls do not explain their work
 	suspects   []Difference
 }
+
+// LeftToTotals is what is not checked if an outcome proves a fault, and leaves other changes unexplained.
+const LeftToTotals = "some other changes under load, because the run has failed already"
 
 // Work is what one operation has done.
 type Work struct {
@@ -23,6 +27,7 @@ type Work struct {
 	Executions []Execution // if there are several, or the operation was denied
 	Doubled    bool        // they are more than the answers permit
 	Lost       bool
+	InPart     bool // some of its work is there
 	MixUp      *MixUp
 }
 
@@ -50,31 +55,33 @@ type sample struct {
 // judging compares the operations of a run.
 type judging struct {
 	*sorting
-	expect  func(Owner) Expected
-	samples map[class]*sample
-	pools   map[*form]*pool
-	unknown int // executions that operations without a form may have had
-	open    bool
-	proved  bool
-	out     Outcome
+	expect    func(Owner) Expected
+	samples   map[class]*sample
+	pools     map[*form]*pool
+	unknown   int // executions that operations without a form may have had
+	suspected []suspect
+	blurred   bool // some transactions fit several routes, so a loss cannot be placed
+	open      bool
+	proved    bool
+	out       Outcome
 }
 
-// pool has the operations of a form whose work may be among the transactions without an owner.
-type pool struct {
-	Expected
-	owners  []Owner
-	changes []Change
+// suspect is a part that the controls do not explain.
+type suspect struct {
+	*part
+	owners []Owner
 }
 
-// Judge compares each of so many operations with the controls of its form. It reads the changes up to three times.
+// Judge compares each of so many operations with the controls of its form. It reads the changes several times.
 func (o *Owners) Judge(changes iter.Seq[Change], owners int, expect func(Owner) Expected) Outcome {
 	j := &judging{sorting: o.sort(changes, owners), expect: expect, samples: map[class]*sample{}, pools: map[*form]*pool{}}
-	j.out = Outcome{Comparison: o.model.controlsOfRoutes(), Works: map[Owner]*Work{}, Summed: map[Owner]bool{}}
+	j.out = Outcome{Comparison: o.model.controlsOfRoutes(), Works: map[Owner]*Work{}, Summed: map[Owner]bool{}, Open: map[Owner]bool{}}
 	c := &j.out.Comparison
 	c.MayRekey, c.AllExecuted = o.model.MayRekey(*o.model.facts.Traffic), o.model.declared.NoEvidence
-	o.marks = nil
+	j.proved, o.marks = len(c.Effects()) > 0, nil
 
 	j.compareSamples(changes)
+	j.shareOut()
 	single := map[Owner][]Change{}
 	for owner := range Owner(owners) {
 		if s := j.samples[j.classOf(owner)]; s != nil && j.needsOwnLook(s) {
@@ -93,13 +100,14 @@ func (o *Owners) Judge(changes iter.Seq[Change], owners int, expect func(Owner) 
 	}
 	for _, f := range j.forms {
 		j.judgePool(f)
+		j.judgeStale(f, changes)
 	}
 	j.judgeRest()
 	for owner, mixUp := range j.mixUps {
 		j.workOf(owner).MixUp, j.proved = &mixUp, true
 	}
 	if j.proved && j.open {
-		addLine(&c.NotChecked, "some other changes under load, because these already show wrong executions")
+		addLine(&c.NotChecked, LeftToTotals)
 	}
 	j.out.Decided = j.proved || !j.open
 	return j.out
@@ -126,7 +134,9 @@ func (j *judging) compareSamples(changes iter.Seq[Change]) {
 		c := j.classOf(owner)
 		if j.out.Comparison.Operations += c.Least; c.Form == 0 {
 			j.unknown += c.Most
-			j.out.Summed[owner], j.open = c.Most > 0, j.open || c.Most > 0 || c.shape != 0
+			if c.Most > 0 || c.shape != 0 {
+				j.out.Open[owner], j.open = true, true
+			}
 			continue
 		}
 		if j.samples[c] == nil {
@@ -180,7 +190,10 @@ func (j *judging) convict(p *part, proofs []Difference, owners ...Owner) {
 
 // suspect leaves a part to the totals.
 func (j *judging) suspect(p *part, owners ...Owner) {
-	j.open = true
+	j.open, j.suspected = true, append(j.suspected, suspect{p, owners})
+	for _, owner := range owners {
+		j.out.Open[owner] = true
+	}
 	for _, d := range p.result.Differences {
 		if !slices.ContainsFunc(j.out.suspects, d.isLike) {
 			j.out.suspects = append(j.out.suspects, p.locate(d, owners))
@@ -248,9 +261,9 @@ func (j *judging) judgeOne(owner Owner, changes []Change) {
 			return
 		}
 	}
-	if at, lacks := p.lack(); lacks && s.whole == 0 && !j.unsure[owner] && !j.isLeftOver(f, at) {
+	if at, lacks := p.lack(); lacks && !j.unsure[owner] && !j.isLeftOver(f, at) {
 		w := j.workOf(owner)
-		w.Place, w.Lost = at.Place, true
+		w.Place, w.Lost, w.InPart = at.Place, true, s.most > 0
 		j.convict(p, p.proven(false), owner)
 		return
 	}
@@ -266,7 +279,9 @@ func (j *judging) judgeOne(owner Owner, changes []Change) {
 		j.accept(p, 1)
 		j.out.Comparison.AllExecuted = j.out.Comparison.AllExecuted && (e.Unclear == 0 || s.whole > 0)
 	default:
-		j.suspect(p, owner)
+		own := *p
+		own.changes = changes
+		j.suspect(&own, owner)
 	}
 }
 
@@ -278,56 +293,6 @@ func (j *judging) isLeftOver(f *form, s step) bool {
 		}
 	}
 	return false
-}
-
-// judgePool compares sums: the changes of a form that have no owner, with the operations that may have made them.
-func (j *judging) judgePool(f *form) {
-	if len(j.leftOver[f]) == 0 {
-		return
-	}
-	shared, traffic := j.pools[f], j.model.facts.Traffic
-	if shared == nil {
-		shared = new(pool)
-	}
-	if shared.Again > 0 { // the answers point to doubled work, so failed operations excuse no row
-		shared.Refused, shared.Denied = 0, 0
-	}
-	p := f.compare(traffic, append(shared.changes, j.leftOver[f]...), shared.Expected)
-	slack := j.unknown + j.unclearBeside(f)
-	executions, isRefused := p.isRefusedWork()
-	_, surplus := p.surplus(shared.Most+shared.Denied+slack, true)
-	_, lacks := p.lack()
-	switch c := &j.out.Comparison; {
-	case surplus != nil:
-		j.convict(p, p.proven(true))
-	case isRefused && slack == 0 && len(p.countableWork()) > 0:
-		p.result.Differences = nil
-		p.addDeniedWork(p.countableWork(), executions-shared.Least)
-		j.convict(p, p.result.Differences)
-	case lacks && len(j.leftOver[nil]) == 0 && slack == 0 && !slices.ContainsFunc(shared.owners, func(o Owner) bool { return j.unsure[o] }):
-		j.convict(p, p.proven(false))
-	default:
-		if p.countExecutions(); !p.isClean() {
-			j.suspect(p)
-			return
-		}
-		j.accept(p, 1)
-		masked := p.result.Masked
-		c.Masked = Masked{c.Masked.Doubled || masked.Doubled, c.Masked.Lost || masked.Lost, c.Masked.Denied || masked.Denied}
-		whole, _ := f.countExecutions(p.changes, false)
-		c.AllExecuted = c.AllExecuted && whole >= shared.Least+shared.Unclear
-	}
-}
-
-// unclearBeside counts the operations of a route's other forms that have no final answer. Their key may have been sent
-// with this form too.
-func (j *judging) unclearBeside(f *form) (n int) {
-	for c, s := range j.samples {
-		if s.form != f && s.form.ID == f.ID {
-			n += c.Unclear * s.count
-		}
-	}
-	return n
 }
 
 // judgeRest accounts for the transactions that belong to no form.

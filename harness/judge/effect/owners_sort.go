@@ -19,13 +19,20 @@ type sorting struct {
 	shapes  []uint64 // by owner
 
 	strays   map[uint64]*stray  // the transactions without an owner, by their shapes
-	leftOver map[*form][]Change // those of them that may be work; nil has what fits no single form
+	leftOver map[*form][]Change // those of them that may be work; nil has what fits no form
+	shared   []shared           // those that fit several
 }
 
 // stray is a kind of transaction without an owner.
 type stray struct {
 	quiet *part // nil if it may be work
 	count int
+}
+
+// shared is a transaction that each of several forms may have made.
+type shared struct {
+	forms []*form
+	tx    []Change
 }
 
 func (o *Owners) sort(changes iter.Seq[Change], owners int) *sorting {
@@ -107,9 +114,16 @@ func (s *sorting) addStray(tx []Change, shape uint64) {
 		kind = &stray{quiet: s.asQuiet(tx)}
 		s.strays[shape] = kind
 	}
-	if kind.count++; kind.quiet == nil {
-		of := s.formOf(tx)
-		s.leftOver[of] = append(s.leftOver[of], tx...)
+	if kind.count++; kind.quiet != nil {
+		return
+	}
+	switch forms := s.formsOf(tx); len(forms) {
+	case 0:
+		s.leftOver[nil] = append(s.leftOver[nil], tx...)
+	case 1:
+		s.leftOver[forms[0]] = append(s.leftOver[forms[0]], tx...)
+	default:
+		s.shared = append(s.shared, shared{forms, tx})
 	}
 }
 
@@ -130,8 +144,8 @@ func (s *sorting) asQuiet(tx []Change) (quiet *part) {
 	return quiet
 }
 
-// formOf finds the one form whose controls have such writes; nil if there is none, or there are several.
-func (s *sorting) formOf(tx []Change) (found *form) {
+// formsOf finds those whose controls have such writes.
+func (s *sorting) formsOf(tx []Change) (found []*form) {
 	for _, f := range s.forms {
 		isForeign := func(c Change) bool {
 			how, content := accessOf(c), contentOf(c)
@@ -141,12 +155,8 @@ func (s *sorting) formOf(tx []Change) (found *form) {
 				return !holdsAll(content, telling)
 			})
 		}
-		switch {
-		case slices.ContainsFunc(tx, isForeign):
-		case found != nil:
-			return nil
-		default:
-			found = f
+		if !slices.ContainsFunc(tx, isForeign) {
+			found = append(found, f)
 		}
 	}
 	return found

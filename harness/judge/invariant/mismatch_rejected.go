@@ -54,7 +54,7 @@ func (ix *index) judgeMismatch(sc *scope, res *checked) {
 		res.addViolation(v)
 		return
 	}
-	if a := cmp.Or(sc.any(contract.AnswerFresh, contract.AnswerDone), sc.any(contract.AnswerReplay)); winner == nil && a != nil {
+	if a := sc.firstSuccess(); winner == nil && a != nil {
 		winner = a.op
 	}
 	for i := range sc.attempts() {

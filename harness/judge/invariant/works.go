@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"iter"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
@@ -19,7 +20,8 @@ type Traffic struct {
 // works is what the captured changes show about single keys. The zero value shows nothing.
 type works struct {
 	effect.Outcome
-	ofRun bool // the changes are those of a scenario
+	ofRun  bool // the changes are those of a scenario
+	judged bool // Outcome is set
 }
 
 // compareTraffic judges each key by itself. Only if that leaves something open are the totals compared.
@@ -35,7 +37,8 @@ func (ix *index) compareTraffic(in Input) effect.Comparison {
 	ix.noteRequests(in.Operations, owners)
 	ix.noteSuccesses(in.Events, owners)
 	expect := func(owner effect.Owner) effect.Expected { return ix.expectedOf(ix.scopes[owner]) }
-	if ix.works.Outcome = owners.Judge(in.Traffic.Changes, len(ix.scopes), expect); ix.works.Decided {
+	ix.works.Outcome, ix.works.judged = owners.Judge(in.Traffic.Changes, len(ix.scopes), expect), true
+	if ix.works.Decided {
 		return ix.works.Comparison
 	}
 	return ix.works.Locate(in.Traffic.Model.CompareRun())
@@ -53,7 +56,7 @@ func (ix *index) noteRequests(operations iter.Seq2[history.Operation, error], ow
 		}
 		sc := op.scope
 		form := owners.NoteRequest(sc.number, o.Route, o.Key, o.Path, o.Body)
-		acked := sc.find((*attempt).acked)
+		acked := sc.firstSuccess()
 		if acked == nil && op.place == 0 || acked != nil && acked.op.request == op.request {
 			sc.form = form
 		}
@@ -83,8 +86,10 @@ func (ix *index) noteSuccesses(events iter.Seq2[history.Event, error], owners *e
 // expectedOf says how many executions the answers to a key stand for.
 func (ix *index) expectedOf(sc *scope) effect.Expected {
 	e := effect.Expected{Form: sc.form}
-	acked := sc.find((*attempt).acked)
-	isOtherSuccess := func(a *attempt) bool { return a.acked() && a.op.request != acked.op.request }
+	acked := sc.firstSuccess()
+	isOtherSuccess := func(a *attempt) bool { // a stored answer stands for no further execution
+		return a.acked() && a.op.request != acked.op.request && (a.answer() != contract.AnswerReplay || acked.answer() == contract.AnswerReplay)
+	}
 	hasWork := sc.route == nil || sc.route.Evidence.Orders > 0 || sc.route.Evidence.Charge
 	if sc.varied || !hasWork || acked != nil && sc.find(isOtherSuccess) != nil {
 		e.Form = 0
@@ -118,6 +123,11 @@ func (ix *index) expectedOf(sc *scope) effect.Expected {
 	return e
 }
 
+// firstSuccess prefers one that is no replay; nil if there is none.
+func (s *scope) firstSuccess() *attempt {
+	return cmp.Or(s.any(contract.AnswerFresh, contract.AnswerDone), s.any(contract.AnswerReplay))
+}
+
 // firstAnswers counts the successes without the marker of a replay, if the contract has such a marker.
 func (s *scope) firstAnswers() int { return s.count(contract.AnswerFresh) }
 
@@ -139,5 +149,8 @@ func (ix *index) workOf(sc *scope) *effect.Work { return ix.works.Works[sc.numbe
 
 // isTraced reports whether rows show the executions of this very key.
 func (ix *index) isTraced(sc *scope) bool {
-	return ix.set.Orders != nil || ix.set.Audits != nil || ix.works.Decided && !ix.works.Summed[sc.number]
+	return ix.set.Orders != nil || ix.set.Audits != nil || ix.isCompared(sc) && !ix.works.Summed[sc.number]
 }
+
+// isCompared reports whether the controls explain the work of a key, by itself or in the sums of its route.
+func (ix *index) isCompared(sc *scope) bool { return ix.works.judged && !ix.works.Open[sc.number] }

@@ -37,7 +37,7 @@ func (ix *index) judgeOwned(sc *scope, res *checked) {
 		}
 	case w != nil && len(w.Executions) > 1 && sc.failedOpen():
 		res.countFailedOpen(sc)
-	case ix.works.ofRun && !ix.isTraced(sc) && !sc.expiring && !sc.varied:
+	case ix.works.ofRun && sc.firstAnswers() > 1 && !sc.expiring && !sc.varied:
 		ix.judgeFirstAnswers(sc, res)
 	}
 }
@@ -61,13 +61,16 @@ func (s *scope) executedOften(list []execution, at effect.Place) violation {
 	return v
 }
 
-// judgeFirstAnswers counts the executions of a key whose work has no marks. A replay repeats the first answer, so two
+// judgeFirstAnswers counts the executions that have left no marks. A replay repeats the first answer, so two
 // different ones are two executions. Equal ones are, if the sums of the route have too much.
 func (ix *index) judgeFirstAnswers(sc *scope, res *checked) {
 	first := sc.any(contract.AnswerFresh)
 	inSums := slices.IndexFunc(ix.effects.Differences, func(d effect.Difference) bool {
-		return d.Class == effect.Effect && d.More && d.During == effect.Tested && d.Route == sc.endpoint
+		return d.Class == effect.Effect && d.More && d.During != effect.Refusal && d.Route == sc.endpoint
 	})
+	if ix.isTraced(sc) && inSums < 0 { // its rows show one execution
+		return
+	}
 	second := sc.find(func(a *attempt) bool {
 		return a.answer() == contract.AnswerFresh && a != first && a.op.request == first.op.request &&
 			(a.body != first.body || inSums >= 0 || sc.failedOpen())
@@ -98,13 +101,13 @@ func (ix *index) judgeOwnedLoss(sc *scope, res *checked) {
 		res.addViolationIn(sc.faults, ix.mixedUp(sc, w.MixUp))
 	case w != nil && w.Lost:
 		v := sc.violation(fmt.Sprintf("%s was %s, but it has changed nothing in %s.", sc, told.answered(), w.Place), sc.find((*attempt).open), told)
-		v.Harm, v.Harms, v.Expected, v.Seen = harmOfLoss(told, false), result.Lost(w.Place.String()), "exactly 1 execution", "no execution"
+		v.Harm, v.Harms, v.Expected, v.Seen = harmOfLoss(told, w.InPart), result.Lost(w.Place.String()), "exactly 1 execution", "no execution"
 		if told.already {
 			v.Harm = harmOfLostRetry
 		}
 		res.addLoss(sc, v)
 	case told != nil && sc.hasTier(contract.TierOpen) && sc.failedOpen() && ix.effects.Declared.NoEvidence && !ix.isTraced(sc) &&
-		!(ix.works.Decided && ix.contract.Marker.Stated()):
+		!(ix.isCompared(sc) && ix.contract.Marker.Stated()):
 		res.doubt = "no row or answer ties the work of " + sc.endpoint + " to its key, so work that is lost while its key store is away " +
 			"cannot be seen. Write evidence.executions"
 	}

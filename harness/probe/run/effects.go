@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/journal"
-	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
@@ -138,12 +137,12 @@ func (r *run) afterTraffic(restarts bool) operation.Operation {
 	}, 0)
 }
 
-// isConvicted reports whether the saved evidence shows a lost or a repeated execution. Findings of the totals do not
-// count, since they rest on the comparison that would be left out.
-func isConvicted(v verdict.Verdict) bool {
+// isConvicted reports whether a run fails without the totals. A test goes on unless work was lost or repeated, because
+// it weighs the findings later.
+func (r *run) isConvicted(v verdict.Verdict) bool {
 	return slices.ContainsFunc(v.Findings, func(f verdict.Finding) bool {
-		return f.Status == result.Violated && (f.Invariant == "at-most-once" || f.Invariant == "acked-durable") &&
-			slices.ContainsFunc(f.Violations, standsAlone)
+		ofWork := f.Invariant == "at-most-once" || f.Invariant == "acked-durable"
+		return f.Fails() && (ofWork || r.lender.Known.Check == nil && !invariant.Minor(f.Invariant)) && slices.ContainsFunc(f.Violations, standsAlone)
 	})
 }
 

@@ -139,7 +139,9 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 	} else if run.TooRedacted {
 		v.Distrust(tooRedacted)
 	}
-	run.Weigh()
+	if run.Weigh(); v.Exit() == verdict.ExitHeld && slices.Contains(v.NotChecked, effect.LeftToTotals) {
+		v.Doubts = append(v.Doubts, "beside the accepted findings, some changes are not those of the controls. Mend those findings, and run again")
+	}
 	run.Files, err = listFiles(dir)
 	return run, err
 }

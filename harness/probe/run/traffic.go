@@ -84,8 +84,8 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		return nil
 	}
 	r.checkQuota(ctx)
-	if isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
-		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
+	if r.isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
+		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the run has failed already" })
 		return nil
 	}
 	if err := r.giveBack(ctx, sofar, nil); err != nil { // a serial control takes its place

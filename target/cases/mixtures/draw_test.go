@@ -30,7 +30,7 @@ var mistakes = []mistake{
 	{"debit-before-claim", withBody, false, "at-most-once", []string{"doubled ${accounts}.${balance}"}},
 	{"replay-audited-as-order", moving, false, "at-most-once", []string{"doubled ${audit}"}},
 	{"loser-audits", moving, true, "at-most-once", []string{"doubled ${audit}"}},
-	{"fails-open", moving, true, "fail-closed", nil},
+	{"fails-open", moving, true, "", append([]string{"fail-closed"}, doubled...)},
 	{"hash-of-names", withBody, false, "mismatch-rejected", nil},
 	{"shared-variable", withBody, false, "", []string{"wrong ${rows}.${reference}", "doubled ${rows}"}},
 	{"skips-when-busy", moving, false, "acked-durable", []string{"lost ${rows}", "lost ${accounts}.${balance}"}},

@@ -61,7 +61,7 @@ func (m Mixture) misjudged(wrong mistake, v verdict.Verdict) string {
 				return fmt.Sprintf("%s accuses %s, but the mistake is at %s", f.Invariant, shown.Endpoint, route.Name)
 			}
 			isNamed := func(harm string) bool {
-				return slices.ContainsFunc(result.SplitNames(shown.Harms), func(name string) bool { return strings.HasPrefix(name, m.fill(harm)) })
+				return slices.ContainsFunc(result.SplitNames(cmp.Or(shown.Harms, f.Invariant)), func(name string) bool { return strings.HasPrefix(name, m.fill(harm)) })
 			}
 			isTrue := cmp.Or(wrong.check, f.Invariant) == f.Invariant && (wrong.harms == nil || slices.ContainsFunc(wrong.harms, isNamed))
 			found = found || isTrue && shown.Endpoint != ""

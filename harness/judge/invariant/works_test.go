@@ -3,6 +3,7 @@ package invariant
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,21 +62,29 @@ func (s *keyless) tell(op, at int64, id int) {
 	s.attempt(len(s.events) - 1).Body = []byte(s.answer(id))
 }
 
+func (s *keyless) replay(op, at int64, id int) {
+	s.ask(op, at, at+5, contract.AnswerReplay)
+	s.attempt(len(s.events) - 1).Body = []byte(`{"idempotency_replayed": true, ` + s.answer(id)[1:])
+}
+
 // usual sends requests that are each executed once, and answered twice.
 func (s *keyless) usual(route string) {
+	var again []func()
 	for n := range int64(12) {
 		op, id := s.op(fmt.Sprintf("%s-key-%d", route, n), 4, route, "r"), s.save()
 		s.tell(op, 10*n, id)
-		s.save()
-		s.tell(op, 10*n+5, id)
+		again = append(again, func() { s.replay(op, 150, id) })
+	}
+	for _, send := range again {
+		send()
 	}
 }
 
 func (s *keyless) judge() verdict.Run {
 	s.facts.Traffic = &effect.Window{Kind: effect.Tested, Changes: s.changes}
+	s.facts.Routes = []effect.Route{{ID: s.ops[0].Route, Scope: "POST /route", Main: true}}
 	in := s.input()
-	in.Effects.Declared, in.Effects.Operations = s.facts.Declared, len(s.ops)
-	in.NewRows = effect.Classify(s.facts).NewRows
+	in.Traffic = &Traffic{Model: effect.Classify(s.facts), Changes: slices.Values(s.changes)}
 	var run verdict.Run
 	JudgeRun(in, &run)
 	return run
@@ -132,7 +141,58 @@ func TestARouteThatFailsOpenDoesNotPassWithoutALookAtItsWork(t *testing.T) {
 	s := newKeyless(1)
 	s.fault(storePath, 10_000, 11_000)
 	s.ask(s.op(k1, 4, "checkout", "r"), 10_500, 10_505, contract.AnswerFresh) // its answer names no row
+	s.ops[0].Body = []byte(`{"unlike": "the controls"}`)
 	if f := findingOf(s.judge().Verdict, "acked-durable"); f.Status != result.Inconclusive || !strings.Contains(f.Why, "evidence.executions") {
 		t.Errorf("%+v", f)
+	}
+}
+
+func TestAnOrderThatIsDoubledAndOneThatIsLostDoNotCancelOut(t *testing.T) {
+	s := newKeyless(1)
+	s.usual("order")
+	doubled, lost := s.order(k1, "r"), s.order(k2, "r")
+	s.tell(doubled, 200, s.save())
+	s.tell(doubled, 210, s.save())
+	s.tell(lost, 220, s.rows+7)
+	v := s.judge().Verdict
+	for id, key := range map[string]string{"at-most-once": k1, "acked-durable": k2} {
+		if f := findingOf(v, id); f.Count != 1 || f.Violations[0].Key != key || !v.ByOwners {
+			t.Errorf("%s: want only key %s, got %+v", id, key, f)
+		}
+	}
+}
+
+func TestWorkWithoutMarksIsComparedInItsSum(t *testing.T) {
+	for extra, want := range []result.Status{result.Held, result.Violated} {
+		s := newKeyless(1)
+		for n := range int64(12) {
+			s.ask(s.order(fmt.Sprint("key-", n), "r"), 10*n, 10*n+5, contract.AnswerFresh) // its answer names no row
+			s.save()
+		}
+		for range extra {
+			s.save()
+		}
+		v := s.judge().Verdict
+		f := findingOf(v, "at-most-once")
+		if f.Status != want || f.Unit == "keys" || !v.ByOwners || extra > 0 && f.Violations[0].Endpoint != "POST /route" {
+			t.Errorf("%d executions too many: %+v", extra, f)
+		}
+	}
+}
+
+func TestTheChangesOfARunAreReadAtMostThreeTimes(t *testing.T) {
+	s := newKeyless(1)
+	s.usual("order")
+	op := s.order(k1, "r")
+	s.tell(op, 200, s.save())
+	s.tell(op, 210, s.save())
+	s.judge()
+	in, reads := s.input(), 0
+	in.Traffic = &Traffic{Model: effect.Classify(s.facts), Changes: func(yield func(effect.Change) bool) {
+		reads++
+		slices.Values(s.changes)(yield)
+	}}
+	if f := findingOf(Judge(in), "at-most-once"); f.Count != 1 || reads != 3 {
+		t.Errorf("%d reads: %+v", reads, f)
 	}
 }

@@ -317,7 +317,7 @@ func (m Mistake) AsFinding() Finding {
 		Offer: e.Offer, Reproduce: m.Run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
 	}
 	f.hasHarm, f.Accepted, f.Warning = e.Harm != "", m.Finding.Accepted, m.Finding.Warning
-	f.worst, f.also, f.details = e.Parts.Worst, e.Parts.Also, m.withRoute(e.Parts.DetailsOf(f.Sentence))
+	f.worst, f.also, f.details = e.Parts.Worst, e.Parts.Also, e.Parts.DetailsOf(f.Sentence)
 	f.ofKey = f.hasHarm && f.Checks[0] == "at-most-once" && e.Key != "" && !m.inTotals() && f.Rows != nil
 	return f
 }

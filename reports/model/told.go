@@ -57,6 +57,15 @@ func (m Mistake) Details() string {
 	return m.withRoute(m.Sentence())
 }
 
+// Route names the route and the key of a mistake in a run of several routes; otherwise it is "".
+func (m Mistake) Route() string {
+	e := m.Example()
+	if len(m.Run.Endpoints) < 2 || e.Key == "" || e.Endpoint == "" {
+		return m.withRoute("")
+	}
+	return "On " + e.Endpoint + ", with the key " + e.Key + "."
+}
+
 // withRoute names the route of a mistake in a run of several.
 func (m Mistake) withRoute(details string) string {
 	if route := m.Example().Endpoint; len(m.Run.Endpoints) > 1 && !strings.Contains(details, route) {

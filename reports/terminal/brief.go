@@ -50,6 +50,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		p.Line("")
 		if f := m.AsFinding(); i == 0 {
 			p.heading(f, f.Harm())
+			p.field("Where", m.Route())
 			p.explain(f, func() { p.counterexample(m.Example(), f.Data() == "") })
 		} else {
 			p.heading(f, f.Title)

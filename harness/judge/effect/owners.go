@@ -268,7 +268,7 @@ func (o *Owners) settleMixUp(tx []Change, hits [][]hit) Owner {
 }
 
 // lookAhead is how many changes are grouped at a time. Stores list those of concurrent transactions in turns.
-const lookAhead = 1 << 13
+const lookAhead = 1 << 12
 
 // numbered is a change with its place in the traffic.
 type numbered struct {

@@ -26,6 +26,7 @@ type Work struct {
 	Place      Place       // that shows it best
 	Executions []Execution // if there are several, or the operation was denied
 	Doubled    bool        // they are more than the answers permit
+	Surplus    []Difference // all that they have doubled
 	Lost       bool
 	InPart     bool // some of its work is there
 	MixUp      *MixUp
@@ -247,7 +248,8 @@ func (j *judging) judgeOne(owner Owner, changes []Change) {
 		if at, each := once.surplus(1, false); each != nil {
 			w := j.noteExecutions(owner, once, at, each)
 			if w.Doubled = len(each) > max(1, e.Most); w.Doubled {
-				j.convict(once, once.proven(true), owner)
+				w.Surplus = once.proven(true)
+				j.convict(once, w.Surplus, owner)
 				return
 			}
 		}

@@ -66,6 +66,9 @@ var atMostOnce = Invariant{
 			v.Rows, v.Expected, v.Seen = rows, "at most 1 execution", fmt.Sprintf("%d executions", len(several))
 			v.Harm, v.Called = harmOfExecutions(len(several), rows[0]), called
 			v.Harms = nameOfExecutions(rows[0])
+			if w := ix.workOf(sc); w != nil {
+				v = withWorstPlace(v, w.Surplus)
+			}
 			if !called || !ix.asksAboutCall(res) {
 				res.addViolationIn(sc.faults, v)
 			}

@@ -151,7 +151,7 @@ func (v effectVerdict) masks(id string) string {
 // addTo adds the part of an invariant to its result. If keys are accused already, it only names the worst place.
 func (v effectVerdict) addTo(ix *index, id string, res *checked) {
 	if res.count > 0 {
-		for i := 0; i < len(res.violations) && id == idAtMostOnce; i++ {
+		for i := 0; i < len(res.violations) && id == idAtMostOnce && !ix.works.Decided; i++ {
 			res.violations[i] = withWorstPlace(res.violations[i], v.Differences)
 		}
 		return

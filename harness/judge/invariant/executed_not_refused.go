@@ -135,9 +135,7 @@ func (ix *index) executedRequests(sc *scope) (list []uint64) {
 }
 
 // hasOtherRequests says whether the key was used for different requests.
-func (s *scope) hasOtherRequests() bool {
-	return slices.ContainsFunc(s.ops(), func(op *operation) bool { return op.request != s.ops()[0].request })
-}
+func (s *scope) hasOtherRequests() bool { return s.rivals }
 
 // wronglyRefuses says whether an answer is wrong if its request was executed.
 func (ix *index) wronglyRefuses(sc *scope, a *attempt) bool {

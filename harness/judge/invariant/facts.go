@@ -147,41 +147,57 @@ type name struct {
 // empty key, so that every attempt belongs to exactly one scope.
 type scope struct {
 	name
-	route     *contract.Route // nil for an endpoint that the contract does not know
-	spelled   []string        // header lines of a malformed key only
-	looseOps  []*operation    // see ops
-	loose     []attempt       // see attempts
-	shelf     *shelf          // nil for most
-	kept      bool            // see keep
-	request   uint64          // of its first operation
-	said      map[history.Ref]errorText
-	cut       []attempt // requests that were sent in part: no part of the key's life
-	planned   int       // how many operations the plan has of it
-	varied    bool      // its requests differ from others to their endpoint: a server may keep their keys apart or not
-	noKeys    bool      // see contract.Contract
+	*details
+	route    *contract.Route // nil for an endpoint that the contract does not know
+	looseOps []*operation    // see ops
+	loose    []attempt       // see attempts
+	shelf    *shelf          // nil for most
+	whole    *scope          // of a half; nil for a whole one
+	request  uint64          // of its first operation
+	planned  int             // how many operations the plan has of it
+	unsent   int
+	tried    int64        // when the last request ended that was not sent, or not whole
+	unsafe   int          // how many of its attempts are unsafe
+	lives    int          // how often its record may have begun anew: once, and once more for each expiry that is noted
+	number   effect.Owner // its place in index.scopes
+	form     effect.Form
+
+	kept      bool // see keep
+	rivals    bool // see hasOtherRequests
+	varied    bool // its requests differ from others to their endpoint: a server may keep their keys apart or not
+	noKeys    bool // see contract.Contract
 	noUsers   bool
 	traced    bool
-	unsent    int
-	tried     int64 // when the last request ended that was not sent, or not whole
-	holds     []hold
-	orders    []*evidence.Order
-	audits    []*evidence.Audit // business rows
-	replays   []int32           // places in index.replays
-	records   []*evidence.Record
-	charges   []*evidence.Charge
-	calls     []*evidence.Call // to other services
-	number    effect.Owner     // its place in index.scopes
-	form      effect.Form
-	disturbed bool   // overlapped a fault of any kind, with a margin, or was slow
-	outage    bool   // overlapped a fault that may have struck the key store, or the server counted it as out
-	off       bool   // overlapped a time when the middleware was switched off
-	expiring  bool   // lasted longer than its records live: a key may then run again
-	erased    bool   // its user was erased during the run
-	faults    []int  // ids of those that its attempts may have felt
-	unsafe    int    // how many of its attempts are unsafe
-	gone      bool   // half of a divided scope: its rows were lost with the old database
-	whole     *scope // of a half; nil for a whole one
-	lives     int    // how often its record may have begun anew: once, and once more for each expiry that is noted
+	disturbed bool // overlapped a fault of any kind, with a margin, or was slow
+	outage    bool // overlapped a fault that may have struck the key store, or the server counted it as out
+	off       bool // overlapped a time when the middleware was switched off
+	expiring  bool // lasted longer than its records live: a key may then run again
+	erased    bool // its user was erased during the run
+	gone      bool // half of a divided scope: its rows were lost with the old database
+}
+
+// details are what most keys of a large run lack. Those share noDetails, so change them only through edit.
+type details struct {
+	spelled []string // header lines of a malformed key only
+	said    map[history.Ref]errorText
+	cut     []attempt // requests that were sent in part: no part of the key's life
+	holds   []hold
+	faults  []int // ids of those that its attempts may have felt
+	orders  []*evidence.Order
+	audits  []*evidence.Audit // business rows
+	replays []int32           // places in index.replays
+	records []*evidence.Record
+	charges []*evidence.Charge
+	calls   []*evidence.Call // to other services
+}
+
+var noDetails = new(details)
+
+func (s *scope) edit() *details {
+	if s.details == noDetails {
+		s.details = new(details)
+	}
+	return s.details
 }
 
 // mustExecuteOnce says whether the contract promises at most one execution for this scope, whatever happened. It does for a key of a user, on a

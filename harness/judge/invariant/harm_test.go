@@ -51,7 +51,7 @@ func TestASentenceNamesNoKeyAndNoUserThatTheFileLacks(t *testing.T) {
 
 func TestTheAnswerOfAnotherUserIsCalledThat(t *testing.T) {
 	answered := func(key string, user int64, bodies ...uint64) *scope {
-		sc := &scope{name: name{key: key, user: user}}
+		sc := &scope{name: name{key: key, user: user}, details: noDetails}
 		for _, body := range bodies {
 			a := attempt{op: &operation{scope: sc}, body: body, out: returned, status: 201, means: meaningOf(contract.AnswerDone)}
 			sc.loose = append(sc.loose, a)

@@ -111,6 +111,7 @@ func newIndex(in Input) *index {
 		ix.replays = evidence.PackReplays(in.Evidence.Replays)
 	}
 	ix.addRows()
+	ix.named = nil // the rules need the memory
 	ix.doubtUnsureRefusals()
 	ix.doubtUnclear()
 	ix.doubtGuesses(in)
@@ -153,7 +154,7 @@ func (ix *index) addOperations(in Input) {
 			op.special = &operationExtra{o.Spelling, o.Differs, o.After}
 		}
 		if op.malformed {
-			op.scope.spelled = slices.Clone(o.Keys)
+			op.scope.edit().spelled = slices.Clone(o.Keys)
 		}
 		op.scope.varied = o.Variation != ""
 		if o.Spelling == contract.DifferentRequest.Probe() {
@@ -162,6 +163,7 @@ func (ix *index) addOperations(in Input) {
 		if op.scope.planned == 0 {
 			op.scope.request = op.request
 		}
+		op.scope.rivals = op.scope.rivals || op.request != op.scope.request
 		op.place = int32(op.scope.planned)
 		op.scope.planned++
 		ix.backlog.addOperation(in.ramps, &o)
@@ -208,7 +210,7 @@ func (ix *index) scopeOf(n name) *scope {
 	if s, ok := ix.named[n]; ok {
 		return s
 	}
-	s := &scope{name: n, route: ix.routes[n.endpoint], noKeys: ix.contract.NoKeys, noUsers: ix.contract.NoUsers}
+	s := &scope{name: n, details: noDetails, route: ix.routes[n.endpoint], noKeys: ix.contract.NoKeys, noUsers: ix.contract.NoUsers}
 	s.traced, s.number = ix.contract.Traced, effect.Owner(len(ix.scopes))
 	ix.scopes = append(ix.scopes, s)
 	if n.key != "" {
@@ -264,7 +266,7 @@ func (ix *index) addEvents(in Input) {
 	}
 	for _, h := range holds {
 		if op := ix.operation(h.Op); op != nil {
-			op.scope.holds = append(op.scope.holds, hold{h, op})
+			op.scope.edit().holds = append(op.scope.holds, hold{h, op})
 		}
 	}
 	if unknown > 0 {
@@ -333,7 +335,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 		var fields struct{ Error string }
 		_ = json.Unmarshal(e.Body, &fields) // a body of another form has none
 		if sc.said == nil {
-			sc.said = map[history.Ref]errorText{}
+			sc.edit().said = map[history.Ref]errorText{}
 		}
 		sc.said[a.ref()] = errorText{code: fields.Error, text: contract.ErrorText(e.Body)}
 	}
@@ -345,12 +347,12 @@ func (ix *index) addRows() {
 	for i := range ix.set.Orders {
 		o := &ix.set.Orders[i]
 		s := ix.rowScope(o.Key, o.User, o.Endpoint, o.Operation)
-		s.orders = append(s.orders, o)
+		s.edit().orders = append(s.orders, o)
 	}
 	for i := range ix.set.Audits {
 		a := &ix.set.Audits[i]
 		s := ix.rowScope(a.Key, a.User, a.Endpoint, a.Operation)
-		s.audits = append(s.audits, a)
+		s.edit().audits = append(s.audits, a)
 	}
 	scopes := make([]*scope, ix.replays.Shared()) // rows that have their columns in common have one scope
 	for i := range ix.replays.Len() {
@@ -358,12 +360,12 @@ func (ix *index) addRows() {
 		if scopes[place] == nil || a.Key == "" {
 			scopes[place] = ix.rowScope(a.Key, a.User, a.Endpoint, ix.replays.Operation(i))
 		}
-		scopes[place].replays = append(scopes[place].replays, int32(i))
+		scopes[place].edit().replays = append(scopes[place].replays, int32(i))
 	}
 	for i := range ix.set.Records {
 		r := &ix.set.Records[i]
 		s := ix.rowScope(r.Key, r.User, r.Endpoint, 0)
-		s.records = append(s.records, r)
+		s.edit().records = append(s.records, r)
 	}
 	charged := "" // the provider's ledger does not name endpoints
 	if i := slices.IndexFunc(ix.contract.Routes, func(r contract.Route) bool { return r.Evidence.Charge }); i >= 0 {
@@ -376,7 +378,7 @@ func (ix *index) addRows() {
 			continue
 		}
 		s := ix.rowScope(c.Key, c.User, c.Endpoint, c.Operation)
-		s.calls = append(s.calls, c)
+		s.edit().calls = append(s.calls, c)
 	}
 	for i := range ix.set.Charges {
 		c := &ix.set.Charges[i]
@@ -384,7 +386,7 @@ func (ix *index) addRows() {
 		if other := ix.different[name{key: s.key, user: s.user}]; other != nil && len(s.charges) > 0 && len(other.charges) == 0 && other.route != nil && other.route.Evidence.Charge {
 			s = other // two requests under the key, which may both be executed
 		}
-		s.charges = append(s.charges, c)
+		s.edit().charges = append(s.charges, c)
 	}
 }
 

@@ -118,6 +118,7 @@ func (ix *index) splitAtCrash() {
 func (ix *index) before(s *scope) *scope {
 	half := *s
 	half.whole, half.gone = s, true
+	half.details = new(*s.details)
 	half.orders, half.audits, half.replays, half.records, half.loose = nil, nil, nil, nil, nil
 	for _, a := range s.attempts() {
 		switch {

@@ -33,7 +33,7 @@ var scopeIsolated = Invariant{
 
 // sharedKeys are the used scopes of each key that has several.
 func (ix *index) sharedKeys() map[string][]*scope {
-	first, shared := make(map[string]*scope, len(ix.named)), map[string][]*scope{}
+	first, shared := make(map[string]*scope, len(ix.scopes)), map[string][]*scope{}
 	for _, sc := range ix.scopes {
 		if sc.key == "" || len(sc.attempts()) == 0 {
 			continue

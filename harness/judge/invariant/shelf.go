@@ -64,7 +64,7 @@ func (s *scope) add(a attempt) {
 		kind.op, kind.sent, kind.whole, kind.done = nil, 0, 0, 0
 		s.shelf.sent.Add(a.op.id, a.sent, a.whole-a.sent, a.done-a.sent, s.shelf.kinds.Place(kind))
 	case a.out == cutShort:
-		s.cut = append(s.cut, a)
+		s.edit().cut = append(s.cut, a)
 	case a.out != unsent:
 		s.loose = append(s.loose, a)
 	}
@@ -99,7 +99,7 @@ func (sh *shelf) close() {
 	}
 	for a := range sh.all() {
 		if a.out == cutShort {
-			sh.scope.cut = append(sh.scope.cut, a)
+			sh.scope.edit().cut = append(sh.scope.cut, a)
 		}
 	}
 }

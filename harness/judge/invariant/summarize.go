@@ -92,6 +92,7 @@ func (t *totals) operations(seq iter.Seq2[history.Operation, error]) iter.Seq2[h
 				return
 			}
 		}
+		t.places = nil // the attempts need the memory
 	}
 }
 

@@ -123,7 +123,7 @@ func (ix *index) markExceptions() {
 		for i := range ix.windows {
 			w := &ix.windows[i]
 			if s.find(func(a *attempt) bool { return w.affectedRequest(int(a.replica), a.sent, a.done) }) != nil {
-				s.faults = append(s.faults, w.id)
+				s.edit().faults = append(s.faults, w.id)
 			}
 		}
 		// A busy machine, whose store answers past the deadline, is an outage that no fault planned. The server counts it, and goes on without dedup.

@@ -33,7 +33,7 @@ func (ix *index) judgeOwned(sc *scope, res *checked) {
 	switch {
 	case w != nil && w.Doubled:
 		if !(effect.Change{Store: w.Executions[0].Store}).Leaves() { // its difference has the words for those
-			res.addViolationIn(sc.faults, sc.executedOften(ix.ownedExecutions(sc), w.Place))
+			res.addViolationIn(sc.faults, withWorstPlace(sc.executedOften(ix.ownedExecutions(sc), w.Place), w.Surplus))
 		}
 	case w != nil && len(w.Executions) > 1 && sc.failedOpen():
 		res.countFailedOpen(sc)

@@ -60,6 +60,8 @@ func JudgeDeclared(dir string, declare func(*effect.Declared)) (verdict.Run, err
 func judge(dir string, run verdict.Run) (verdict.Run, error) { return judgeDeclared(dir, run, asSaved) }
 
 func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) (verdict.Run, error) {
+	defer saveMemory(dir)()
+
 	// The evidence is read in the background, because it takes long.
 	var set evidence.Set
 	var replays *evidence.Replays

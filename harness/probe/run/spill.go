@@ -1,6 +1,7 @@
 package run
 
 import (
+	"runtime/debug"
 	"context"
 	"errors"
 	"iter"
@@ -60,6 +61,7 @@ func (r *run) spill(ctx context.Context) (stop func() error) {
 	return func() error {
 		close(ended)
 		<-done
+		defer debug.FreeOSMemory() // that of the traffic, before the judge takes its own
 		return w.Close()
 	}
 }
@@ -88,4 +90,14 @@ func (r *run) unspill() (all []effect.Change, err error) {
 	all = slices.Collect(changesOf(r.Dir, r.observer.Facts(), &err))
 	r.observer.Update(func(f *effect.Facts) { f.Spilled = false })
 	return all, errors.Join(err, os.Remove(filepath.Join(r.Dir, fileChanges)))
+}
+
+// saveMemory lets the heap grow only a little beyond what is in use, while a run with spilled changes is judged.
+func saveMemory(dir string) (undo func()) {
+	if _, err := os.Stat(filepath.Join(dir, fileChanges)); err != nil {
+		return func() {}
+	}
+	const growth = 30 // percent
+	before := debug.SetGCPercent(growth)
+	return func() { debug.SetGCPercent(before) }
 }

@@ -23,7 +23,7 @@ soak: $(BIN) ### run right servers for a stated time, none may be accused: make 
 	$(BIN) soak --for $(FOR)
 
 .PHONY: verdicts
-verdicts: SETS = mistakes zoo consumers sweeps $(CASE_SETS)
+verdicts: SETS = mistakes mixtures zoo consumers sweeps $(CASE_SETS)
 verdicts: ## before a release: all correct and broken example services. Some of them: make verdicts SETS='jobs api'
 	@bash cmd/scripts/verdicts $(SETS)
 
@@ -52,6 +52,12 @@ $(filter-out examples,$(CASE_SETS)):
 examples: ### test the published libraries of target/published/examples/README.md, also those that take long to install
 	$(TEST) -tags live,large -count 1 ./target/published/examples
 	@$(MAKE) --no-print-directory cases SET=$@
+
+.PHONY: mixtures
+SEED ?= 1
+mixtures: ### 100 versions of one ADR service, with habits and mistakes from a seed: make mixtures SEED=2
+	@bash cmd/scripts/need-postgres
+	$(TEST) -tags live -count 1 -v -parallel $(AT_ONCE) -run TrueVerdict ./target/cases/mixtures -mixtures 100 -seed $(SEED) $(if $(KEEP),-keep "$(abspath $(KEEP))")
 
 .PHONY: sweeps
 sweeps: ### the whole tests in Go that CI leaves out: sweeps over frameworks, libraries and variants

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/probe/timers"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -116,6 +117,7 @@ func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error
 	out.Outcome = outcomeOfTimers(facts)
 	out.Reproduce = t.again(command + " --only " + Timers)
 	out.tick(duty.Timer, true)
+	out.tick(duty.LaterWork, effect.Classify(facts.Effects).FinishesAtOnce(facts.Single))
 	return out, journal.Save(filepath.Join(turn.Dir, timersFile), facts)
 }
 

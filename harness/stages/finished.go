@@ -5,11 +5,11 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/engine/confirm"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/probe"
-	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // finished has the stages that had a verdict before the service showed a further store, a quota or a rate limit. They

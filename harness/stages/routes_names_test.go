@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
-	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {

@@ -18,12 +18,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/variables"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/provider/webhook"
 	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/target/renewal"
-	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // Target is a target file. idemstorm help target-file explains each field by an example.

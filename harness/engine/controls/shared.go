@@ -54,10 +54,18 @@ func (c Set) LateModel() *effect.Model {
 func (c Set) QueuesNothing() bool {
 	model := effect.Classify(c.facts)
 	queues := func(change effect.Change) bool {
-		return model.IsJobRecord(change) && change.Old == nil || slices.Contains(c.facts.Declared.OwnQueues, change.Table)
+		return model.IsJobRecord(change) && change.Old == nil && !c.isHeartbeat(change) || slices.Contains(c.facts.Declared.OwnQueues, change.Table)
 	}
 	return len(c.facts.Controls) > 0 && !slices.ContainsFunc(c.facts.Controls, func(w effect.Window) bool {
 		return w.Kind == effect.Fresh && slices.ContainsFunc(w.Changes, queues)
+	})
+}
+
+// isHeartbeat reports whether a change is a message that the service also sends without an execution.
+func (c Set) isHeartbeat(message effect.Change) bool {
+	return message.Store == effect.Messages && slices.ContainsFunc(c.facts.Controls, func(w effect.Window) bool {
+		rests := w.Kind == effect.Idle || w.Kind == effect.Late || w.Kind == effect.Repetition
+		return rests && slices.ContainsFunc(w.Changes, func(other effect.Change) bool { return other.Table == message.Table })
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // searchedRoutes is a short test of two routes, of which one has a schedule for each violation.

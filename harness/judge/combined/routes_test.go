@@ -6,7 +6,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func withRoutes(names ...string) (r combined.Result) {

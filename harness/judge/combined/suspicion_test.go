@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func TestAnAcceptedFindingSettlesOnlyItsOwnSuspicion(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func shortTest(stages ...Stage) Result { return Result{Depth: Short, Stages: stages} }

@@ -91,11 +91,12 @@ type Duty struct {
 	Status Status `json:"status"`
 	Why    string `json:"why,omitempty"` // it is not done
 
-	doubled bool // see Raised
-	isGap   bool
-	sawHarm bool
-	asks    string // in place of the usual question
-	waiver  string // when to leave it untested, in place of the usual condition
+	doubled  bool // see Raised
+	isGap    bool
+	sawHarm  bool
+	closedBy Kind   // of a gap that a stage can close after all
+	asks     string // in place of the usual question
+	waiver   string // when to leave it untested, in place of the usual condition
 }
 
 // Status says what has become of a duty.

@@ -110,7 +110,9 @@ func (e Execution) dutiesOfGaps() (duties []Duty) {
 }
 
 // IsAmong reports whether what a stage did closes the duty.
-func (d Duty) IsAmong(did []Kind) bool { return !d.isGap && slices.Contains(did, d.Kind) }
+func (d Duty) IsAmong(did []Kind) bool {
+	return !d.isGap && slices.Contains(did, d.Kind) || slices.Contains(did, d.closedBy)
+}
 
 // DelayedWork is the line after "Not checked" for a queue with jobs that are due after the test.
 func DelayedWork(queue string) string {

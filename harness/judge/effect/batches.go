@@ -103,3 +103,22 @@ func (b *batches) find(w *Window, changes []Change, now clock) (found []int) {
 	}
 	return found
 }
+
+// FinishesAtOnce reports whether the jobs in some windows have taken the rows of an execution to a further state, each
+// time in one transaction with all else that they did. No crash can then part that work from the mark that it is done.
+func (m *Model) FinishesAtOnce(windows []Window) bool {
+	var changes []Change
+	for _, w := range windows {
+		changes = append(changes, slices.DeleteFunc(slices.Clone(w.Changes), m.IsJobRecord)...)
+	}
+	b := m.meter.batches
+	takesOwnRow := func(c numbered) bool {
+		return c.Tx != "" && c.New != nil && b.ownRows[c.TableName()] && isClaim(c.Change)
+	}
+	for tx := range inTransactions(slices.Values(changes)) {
+		if b == nil || !slices.ContainsFunc(tx, takesOwnRow) {
+			return false
+		}
+	}
+	return len(changes) > 0
+}

@@ -44,7 +44,14 @@
 //     Difference (difference.go). A rule that has one sentence of its own keeps it.
 //   - ledger.go: the bookkeeper accounts for each change. What has no account becomes a question.
 //
-// # 6. What other packages ask
+// # 6. The operations of a scenario
+//
+//   - forms.go, forms_steps.go: the controls of each route, and the writes by which its executions are counted.
+//   - marks.go, owners.go: where the values of one operation land, and whose each transaction is.
+//   - owners_*.go: each operation against the controls of its route, and sums for what has no owner.
+//   - batches.go: a job that serves other operations, also in a trial.
+//
+// # 7. What other packages ask
 //
 //   - model_compare.go, model_controls.go, model_work.go, model_repeats.go: the methods of Model, by their subject.
 //   - witness.go: a table that shows the executions of each key.

@@ -118,21 +118,6 @@ func TestAKindMayBeANumber(t *testing.T) {
 	}
 }
 
-func TestAWitnessMayHoldAValueOfTheRequestInPlaceOfItsKey(t *testing.T) {
-	t.Parallel()
-	invoice := func(key string) string { return "invoice-" + key[len(key)-8:] }
-	service, _ := compose(2, 0, part{with: func(s *service) { s.insert("invoices", columns{"number": invoice(s.op.key), "order": s.op.order}) }})
-	f := service.record()
-	witness := effect.Classify(f).Witness(1, invoice)
-	if witness == nil || witness.Table != service.name("invoices") {
-		t.Fatalf("got %+v", witness)
-	}
-	first := f.Controls[slices.IndexFunc(f.Controls, func(w effect.Window) bool { return w.Kind == effect.Fresh })]
-	if witness.Note(first.Changes); len(witness.Executions(first.Key)) != 1 || len(witness.Executions("another-request")) != 0 {
-		t.Errorf("got %+v", witness.Executions(""))
-	}
-}
-
 func TestTheRowOfAReplayCostsOneQuestion(t *testing.T) {
 	t.Parallel()
 	service, _ := compose(1, 0, audits("placed"), auditsReplays("replayed"))

@@ -23,9 +23,9 @@ const LeftToTotals = "some other changes under load, because the run has failed 
 
 // Work is what one operation has done.
 type Work struct {
-	Place      Place       // that shows it best
-	Executions []Execution // if there are several, or the operation was denied
-	Doubled    bool        // they are more than the answers permit
+	Place      Place        // that shows it best
+	Executions []Execution  // if there are several, or the operation was denied
+	Doubled    bool         // they are more than the answers permit
 	Surplus    []Difference // all that they have doubled
 	Lost       bool
 	InPart     bool // some of its work is there

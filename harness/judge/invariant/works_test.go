@@ -180,7 +180,7 @@ func TestWorkWithoutMarksIsComparedInItsSum(t *testing.T) {
 	}
 }
 
-func TestTheChangesOfARunAreReadAtMostThreeTimes(t *testing.T) {
+func TestTheChangesOfARunAreReadThreeTimes(t *testing.T) {
 	s := newKeyless(1)
 	s.usual("order")
 	op := s.order(k1, "r")

@@ -27,6 +27,7 @@ type publisher struct {
 
 // publish learns the secrets of all files before it writes the first one.
 func (p *publisher) publish() error {
+	defer saveMemory(p.from)()
 	names, err := listFiles(p.from)
 	if err != nil {
 		return err

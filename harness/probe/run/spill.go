@@ -1,12 +1,12 @@
 package run
 
 import (
-	"runtime/debug"
 	"context"
 	"errors"
 	"iter"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -92,12 +92,12 @@ func (r *run) unspill() (all []effect.Change, err error) {
 	return all, errors.Join(err, os.Remove(filepath.Join(r.Dir, fileChanges)))
 }
 
-// saveMemory lets the heap grow only a little beyond what is in use, while a run with spilled changes is judged.
+// saveMemory lets the heap grow only a little beyond what is in use, while the files of a run with spilled changes are read.
 func saveMemory(dir string) (undo func()) {
 	if _, err := os.Stat(filepath.Join(dir, fileChanges)); err != nil {
 		return func() {}
 	}
-	const growth = 30 // percent
+	const growth = 25 // percent
 	before := debug.SetGCPercent(growth)
 	return func() { debug.SetGCPercent(before) }
 }

@@ -19,25 +19,27 @@ import (
 )
 
 var (
-	count = flag.Int("mixtures", 3, "how many mixtures to run")
+	count = flag.Int("mixtures", 0, "how many mixtures to run (default: a few)")
 	seed  = flag.Uint64("seed", 1, "of the mixtures")
 	keep  = flag.String("keep", "", "absolute path of a folder for the projects and their runs")
 )
 
 func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "service")
-	cases.Run(t, ".", nil, "go", "build", "-o", program).Expect(t, 0)
+	program := build(t)
+	chosen := []int{0, 1, 7, 8, 11, 14, 17} // one correct, and one for each way in which a fault is proved
+	if *count > 0 {
+		chosen = nil
+	}
 	for n := range *count {
+		chosen = append(chosen, n)
+	}
+	for _, n := range chosen {
 		m, wrong := draw(*seed, n)
 		name := fmt.Sprintf("%02d-%s", n, cmp.Or(m.Mistake, "correct"))
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := filepath.Join(cmp.Or(*keep, t.TempDir()), name)
-			must(t, os.RemoveAll(dir))
-			must(t, os.MkdirAll(dir, 0o755))
-			for file, text := range map[string]string{"idemstorm.yaml": m.targetFile(program), "schema.sql": m.schema(), "mixture.yaml": m.scenario()} {
-				must(t, os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644))
-			}
+			m.install(t, dir, program, m.scenario())
 			got := cases.Run(t, dir, nil, "idemstorm", "run", "mixture.yaml", "--out", "out", "--seed", fmt.Sprint(1+n))
 			ended := time.Now()
 			got.Expect(t, min(1, len(m.Mistake)))
@@ -48,6 +50,39 @@ func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
 				t.Errorf("%s\n%s", why, got.Output)
 			}
 		})
+	}
+}
+
+func TestALongStormIsJudgedFromTheFileOfItsChanges(t *testing.T) {
+	dir := t.TempDir()
+	m, _ := draw(1, 0)
+	order, _ := m.route("order")
+	m.Routes, m.ClaimInside = []Route{order}, true
+	m.install(t, dir, build(t), `name: long
+summary: More operations than stay in memory.
+workload:
+  phases: [{name: race, shape: race, clients: 4, keys: 5100, duplicates: 2, bound: 30m}]
+invariants: [at-most-once, acked-durable]
+`)
+	cases.Run(t, dir, nil, "idemstorm", "run", "mixture.yaml", "--out", "out").Expect(t, 0, "5,100 keys")
+	cases.Run(t, dir, nil, "idemstorm", "check", "out").Expect(t, 0)
+	must(t, os.Truncate(filepath.Join(dir, "out", "long", "changes.jsonl.gz"), 1000))
+	cases.Run(t, dir, nil, "idemstorm", "check", "out").Expect(t, 5, "changes.jsonl.gz is cut off")
+}
+
+func build(t *testing.T) (program string) {
+	t.Helper()
+	program = filepath.Join(t.TempDir(), "service")
+	cases.Run(t, ".", nil, "go", "build", "-o", program).Expect(t, 0)
+	return program
+}
+
+func (m Mixture) install(t *testing.T, dir, program, scenario string) {
+	t.Helper()
+	must(t, os.RemoveAll(dir))
+	must(t, os.MkdirAll(dir, 0o755))
+	for file, text := range map[string]string{"idemstorm.yaml": m.targetFile(program), "schema.sql": m.schema(), "mixture.yaml": scenario} {
+		must(t, os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644))
 	}
 }
 

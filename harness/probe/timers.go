@@ -15,8 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/probe/timers"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -26,14 +24,6 @@ const Timers = "timers"
 var timersProbe = Probe{Kind: Timers, Plan: planTimers, Judge: judgeTimers}
 
 const timersFile = "timers.json.gz"
-
-// HasScheduler reads the manifests and the commands of a project.
-func HasScheduler(t target.Target) bool {
-	dir, _ := filepath.Abs(t.WorkDir()) // without a working directory, the service does not start
-	folder := project.Project{Dir: dir} // an unsealed target has not read its project
-	runsOne := func(command []string) bool { return project.RunsScheduler(dir, command) }
-	return folder.Scheduler() != "" || slices.ContainsFunc(t.CommandLines(), runsOne)
-}
 
 func (t *Test) hasTimers() bool { return !t.Target.Running() && (t.Thorough || t.Scheduler) }
 

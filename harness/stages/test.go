@@ -23,7 +23,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/cost"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/probe"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/sandbox/view"
@@ -41,7 +40,7 @@ func New(o Options) (*Test, error) {
 	for i, name := range o.Only { // chosen stages are not split
 		o.Only[i] = combined.Whole(name)
 	}
-	t := &Test{&setup{o: o, scheduler: probe.HasScheduler(o.Target), summary: &setupSummary{}}}
+	t := &Test{&setup{o: o, scheduler: target.HasScheduler(o.Target), summary: &setupSummary{}}}
 	if !hasRoutes(o.Target) && len(o.Routes)+o.Shards > 0 {
 		return t, fmt.Errorf("--route, --shard: %s has one request; they need endpoints or record", o.File)
 	}

@@ -62,7 +62,8 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		MayRepeat: append(t.Mail.Kinds(mailbox.Repeated), t.PublishedTo(effect.MessagesTo, target.MayBeRepeated)...),
 		Shared:    t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 		NoKeys: t.Key.In == target.KeyInNone, OnceCalls: t.OnceCalls(), Consumer: t.Consumes(),
-		Workers: len(t.Companions) > 0, AuditsReplays: contract.AuditsReplays(t.Contract.Profile),
+		Workers: len(t.Companions) > 0, Scheduler: len(t.Companions) > 0 && target.HasScheduler(t),
+		AuditsReplays: contract.AuditsReplays(t.Contract.Profile),
 	}}
 	for _, process := range t.Project().NotRun {
 		o.NotChecked(process)

@@ -17,10 +17,11 @@ type batches struct {
 	usual   map[written]bool  // the writes of executions, without their amounts
 }
 
-// learnBatches returns nil for a service without workers. Its timers show in Facts.Ticks.
+// learnBatches returns nil for a service without a scheduler: such a transaction then shows that a job is slow.
+// With one, the stage timers tests that work.
 func learnBatches(f Facts, names *naming) *batches {
 	fresh, _ := f.singleRequests()
-	if !f.Declared.MayHaveJobs() || len(fresh) < leastFresh {
+	if !f.Declared.Scheduler || len(fresh) < leastFresh {
 		return nil
 	}
 	b := &batches{names: names, ownRows: map[string]bool{}, refers: map[string][]link{}, usual: map[written]bool{}}

@@ -36,7 +36,7 @@ func weigh(kind string, parcels ...int) (changes []effect.Change) {
 }
 
 func TestAJobForOtherOperationsIsNoWorkOfATrial(t *testing.T) {
-	f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{NoEvidence: true, Workers: true, Once: []string{"fees"}}}
+	f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{NoEvidence: true, Workers: true, Scheduler: true, Once: []string{"fees"}}}
 	for id := 1; id <= 3; id++ {
 		w := effect.Window{Kind: effect.Fresh, Key: fmt.Sprint("key-of-parcel-", id), Answer: fmt.Sprintf(`{"id": %d}`, id), Changes: sendParcel(id)}
 		again := effect.Window{Kind: effect.Repetition, Key: w.Key, Answer: w.Answer}

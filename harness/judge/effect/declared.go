@@ -19,6 +19,7 @@ type Declared struct {
 	OwnQueues   []string `json:"own_queues,omitempty"`   // the tables of messages that the service consumes itself
 	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
 	Workers     bool     `json:"workers,omitempty"`      // it has companions, or jobs that the test follows
+	Scheduler   bool     `json:"scheduler,omitempty"`    // it has companions, and its project shows a scheduler
 	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
 	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
 	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key

@@ -16,6 +16,7 @@ type step struct {
 	usual        values // what all such writes have in common
 	transactions int    // in which one execution makes it
 	main         bool
+	marked       bool // its rows hold a mark of the key, the request or the answer
 }
 
 func (f *form) learnSteps() {

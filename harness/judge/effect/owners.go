@@ -108,6 +108,9 @@ func NewOwners(m *Model) *Owners {
 			o.marks[e.source] = &markSet{owners: map[uint64]Owner{}}
 		}
 		for _, l := range f.learnLinks(o.forms) {
+			for i, s := range f.steps {
+				f.steps[i].marked = s.marked || l.origin != fromRow && l.access == access{s.Table, s.quantity}
+			}
 			o.links[l.access] = append(o.links[l.access], l)
 			o.marks[l.source] = &markSet{owners: map[uint64]Owner{}}
 		}

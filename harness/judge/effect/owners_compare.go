@@ -69,7 +69,13 @@ func (p *part) proven(more bool) []Difference {
 
 // surplus finds the worst step that was made more often than so many executions do.
 func (p *part) surplus(most int, asUsual bool) (s step, each []Change) {
-	for _, d := range p.proven(true) {
+	weight := func(d Difference) int {
+		if s, _ := p.form.stepAt(d); s.marked {
+			return 2 * d.Rank
+		}
+		return 2*d.Rank + 1
+	}
+	for _, d := range slices.SortedStableFunc(slices.Values(p.proven(true)), func(a, b Difference) int { return weight(a) - weight(b) }) {
 		if s, found := p.form.stepAt(d); found {
 			if each := p.form.executionsOf(s, p.changes, asUsual); len(each) > most {
 				return s, each

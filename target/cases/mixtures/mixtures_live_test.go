@@ -4,6 +4,8 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -13,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/facts/result"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
@@ -23,6 +23,19 @@ var (
 	seed  = flag.Uint64("seed", 1, "of the mixtures")
 	keep  = flag.String("keep", "", "absolute path of a folder for the projects and their runs")
 )
+
+// savedRun is a part of docs/schema/run.json.
+type savedRun struct {
+	Started time.Time
+	Took    time.Duration `json:"took_ns"`
+	Verdict struct {
+		ByOwners bool `json:"by_owners"`
+		Findings []struct {
+			Invariant  string
+			Violations []struct{ Endpoint, Harms string }
+		}
+	}
+}
 
 func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
 	program := build(t)
@@ -43,10 +56,11 @@ func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
 			got := cases.Run(t, dir, nil, "idemstorm", "run", "mixture.yaml", "--out", "out", "--seed", fmt.Sprint(1+n))
 			ended := time.Now()
 			got.Expect(t, min(1, len(m.Mistake)))
-			run, err := verdict.Load(filepath.Join(dir, "out", "mixture"))
-			must(t, err)
+			var run savedRun
+			data, err := os.ReadFile(filepath.Join(dir, "out", "mixture", "run.json"))
+			must(t, errors.Join(err, json.Unmarshal(data, &run)))
 			t.Logf("verdict %.1f s after the last answer; by owners: %t", ended.Sub(run.Started.Add(run.Took)).Seconds(), run.Verdict.ByOwners)
-			if why := m.misjudged(wrong, run.Verdict); why != "" {
+			if why := m.misjudged(wrong, run); why != "" {
 				t.Errorf("%s\n%s", why, got.Output)
 			}
 		})
@@ -87,16 +101,16 @@ func (m Mixture) install(t *testing.T, dir, program, scenario string) {
 }
 
 // misjudged is "" if a violation has the true route and harm, and none names another route.
-func (m Mixture) misjudged(wrong mistake, v verdict.Verdict) string {
+func (m Mixture) misjudged(wrong mistake, run savedRun) string {
 	route, broken := m.route(m.At)
 	found := !broken
-	for _, f := range v.Findings {
+	for _, f := range run.Verdict.Findings {
 		for _, shown := range f.Violations {
 			if shown.Endpoint != "" && !strings.HasPrefix(shown.Endpoint, "POST /"+route.Name) {
 				return fmt.Sprintf("%s accuses %s, but the mistake is at %s", f.Invariant, shown.Endpoint, route.Name)
 			}
 			isNamed := func(harm string) bool {
-				return slices.ContainsFunc(result.SplitNames(cmp.Or(shown.Harms, f.Invariant)), func(name string) bool { return strings.HasPrefix(name, m.fill(harm)) })
+				return slices.ContainsFunc(strings.Split(cmp.Or(shown.Harms, f.Invariant), "; "), func(name string) bool { return strings.HasPrefix(name, m.fill(harm)) })
 			}
 			isTrue := cmp.Or(wrong.check, f.Invariant) == f.Invariant && (wrong.harms == nil || slices.ContainsFunc(wrong.harms, isNamed))
 			found = found || isTrue && shown.Endpoint != ""

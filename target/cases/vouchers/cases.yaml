@@ -34,6 +34,15 @@ cases:
     says: ["! POST /join", always answered 500, --strict, No harm found]
     then:
       - {run: idemstorm check out, exit: 0, says: No harm found}
+  - name: run and explore weigh that error as test does
+    with: {route: /join}
+    run: idemstorm run race
+    exit: 0
+    says: ["! ", --strict]
+    then:
+      - {run: idemstorm run race --strict, exit: 1, says: --strict}
+      - {run: idemstorm explore, exit: 0, says: That is a warning}
+      - {run: idemstorm explore --strict, exit: 1}
   - {name: a strict test fails it, sets: rules, with: {route: /join, flags: --strict}, exit: 1, says: always answered 500}
   - {name: an older file gets the warning too, sets: rules, with: {route: /join, version: "5"}, exit: 0, says: [always answered 500, 5 is read as 6]}
   - {name: a warning hides no lost work, sets: rules, with: {route: /join-apart}, exit: 1, says: [Each retry got 500, <misled>]}

@@ -35,12 +35,9 @@ type source struct {
 
 // link says that a mark stands at a path of the rows that an operation writes.
 type link struct {
-	source
-	access
-	at     path
-	inText bool   // the mark is a part of the value
-	when   values // what such a row must have, because other routes put other ids there
-	route  string
+	landing
+	when  values // what such a row must have, because other routes put other ids there
+	route string
 }
 
 // rowID is the path of what identifies a row.
@@ -113,18 +110,19 @@ func (f *form) ownMarks() (each []map[source]string) {
 type landing struct {
 	source
 	access
-	at     path
-	inText bool
+	at      path
+	inText  bool // the mark is a part of the value
+	written bool // an update has put it there
 }
 
 func landingsIn(w *Window, marks map[source]string) map[landing]bool {
 	found := map[landing]bool{}
 	for _, c := range w.Changes {
-		row, how := valuesToSearch(c), accessOf(c)
+		row, before, how := valuesToSearch(c), delta.Flatten(c.Old), accessOf(c)
 		for at, text := range row {
 			words := wordsOf(text)
 			for s, mark := range marks {
-				l := landing{s, how, at, text != mark}
+				l := landing{s, how, at, text != mark, how.quantity == changed && at != rowID && before.Text(at) != text}
 				holds := slices.Contains(words, mark) || len(mark) >= distinctive && strings.Contains(text, mark)
 				if holds && l.isSound(mark, text == row[rowID]) {
 					found[l] = true
@@ -163,7 +161,7 @@ func (f *form) learnLinks(all []*form) (links []link) {
 	maps.DeleteFunc(seen, func(_ landing, n int) bool { return n < len(f.fresh) })
 	first := f.marksOf(f.fresh[0])
 	for l := range seen {
-		found := link{source: l.source, access: l.access, at: l.at, inText: l.inText, when: values{}, route: f.ID}
+		found := link{landing: l, when: values{}, route: f.ID}
 		isShort := len(first[l.source]) < distinctive
 		if isShort && l.origin == fromAnswer && !f.isToldRow(l, seen) {
 			continue
@@ -206,17 +204,27 @@ func (f *form) isToldRow(l landing, all map[landing]int) bool {
 	return true
 }
 
-// echo says that each answer has a distinctive value of its request.
+// echo says that each answer has a distinctive value of its request. That value goes into no row that others write
+// too, so no answer can rightly read that of another request.
 type echo struct {
 	source
 	member string
+}
+
+// sharesValue reports whether the first control has written a value into a row that was there before.
+func (f *form) sharesValue(value string) bool {
+	var rows rowSet
+	return slices.ContainsFunc(f.fresh[0].Changes, func(c Change) bool {
+		r, _ := rows.apply(c, c.Table)
+		return r.existed && strings.Contains(string(c.New), value)
+	})
 }
 
 func (f *form) learnEchoes() (echoes []echo) {
 	each := f.ownMarks()
 	for s, mark := range each[0] {
 		for _, at := range (&document{text: f.fresh[0].Answer}).pathsOf(mark) {
-			echoed := s.origin == fromRequest && len(mark) >= distinctive
+			echoed := s.origin == fromRequest && len(mark) >= distinctive && !f.sharesValue(mark)
 			for i, w := range f.fresh {
 				echoed = echoed && delta.At([]byte(w.Answer), at.String()).String() == each[i][s]
 			}

@@ -119,7 +119,7 @@ func NewOwners(m *Model) *Owners {
 }
 
 // Form is one request to one route, as the controls have sent it. It counts from 1, and 0 is any other request.
-type Form int8
+type Form int16
 
 // NoteRequest adds the marks of a request.
 func (o *Owners) NoteRequest(owner Owner, route, key, path string, body []byte) Form {
@@ -176,7 +176,8 @@ func (o *Owners) hitsIn(c Change, row values) (hits []hit) {
 			content = contentOf(c)
 		}
 		text, filled := row[l.at]
-		if !filled || l.origin == fromAnswer && marks.shared || !holdsAll(content, l.when) {
+		isLeft := l.written && delta.At(c.Old, l.at.String()).String() == text // by an earlier operation
+		if !filled || isLeft || l.origin == fromAnswer && marks.shared || !holdsAll(content, l.when) {
 			continue
 		}
 		owner := marks.ownerOf(text)

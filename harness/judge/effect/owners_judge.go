@@ -61,7 +61,8 @@ type judging struct {
 	pools     map[*form]*pool
 	unknown   int // executions that operations without a form may have had
 	suspected []suspect
-	blurred   bool // some transactions fit several routes, so a loss cannot be placed
+	leftSteps map[stepOf]bool // the results of isLeftOver
+	blurred   bool            // some transactions fit several routes, so a loss cannot be placed
 	open      bool
 	proved    bool
 	out       Outcome
@@ -76,6 +77,7 @@ type suspect struct {
 // Judge compares each of so many operations with the controls of its form. It reads the changes several times.
 func (o *Owners) Judge(changes iter.Seq[Change], owners int, expect func(Owner) Expected) Outcome {
 	j := &judging{sorting: o.sort(changes, owners), expect: expect, samples: map[class]*sample{}, pools: map[*form]*pool{}}
+	j.leftSteps = map[stepOf]bool{}
 	j.out = Outcome{Comparison: o.model.controlsOfRoutes(), Works: map[Owner]*Work{}, Summed: map[Owner]bool{}, Open: map[Owner]bool{}}
 	c := &j.out.Comparison
 	c.MayRekey, c.AllExecuted = o.model.MayRekey(*o.model.facts.Traffic), o.model.declared.NoEvidence
@@ -287,14 +289,13 @@ func (j *judging) judgeOne(owner Owner, changes []Change) {
 	}
 }
 
-// isLeftOver reports whether a change without an owner makes a step, or one of an operation without a form may.
+// isLeftOver reports whether a change without an owner makes a step.
 func (j *judging) isLeftOver(f *form, s step) bool {
-	for _, changes := range j.leftOver {
-		if slices.ContainsFunc(changes, func(c Change) bool { return f.find(s, []Change{c}) != nil }) {
-			return true
-		}
+	at := stepOf{f, s.write}
+	if _, known := j.leftSteps[at]; !known {
+		j.leftSteps[at] = slices.ContainsFunc(slices.Collect(maps.Values(j.leftOver)), func(changes []Change) bool { return f.find(s, changes) != nil })
 	}
-	return false
+	return j.leftSteps[at]
 }
 
 // judgeRest accounts for the transactions that belong to no form.

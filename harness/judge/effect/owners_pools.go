@@ -15,12 +15,14 @@ type pool struct {
 	changes []Change
 }
 
+// stepOf names a step among those of all forms.
+type stepOf struct {
+	*form
+	write
+}
+
 // shareOut gives each transaction that fits several forms to one that lacks such a step. A spare one goes to their route.
 func (j *judging) shareOut() {
-	type stepOf struct {
-		*form
-		write
-	}
 	least, most := map[stepOf]int{}, map[stepOf]int{} // transactions that are still due
 	note := func(f *form, changes []Change, e Expected, times int) {
 		for _, s := range f.steps {

@@ -37,7 +37,7 @@ func (ix *index) judgeOwned(sc *scope, res *checked) {
 		}
 	case w != nil && len(w.Executions) > 1 && sc.failedOpen():
 		res.countFailedOpen(sc)
-	case ix.works.ofRun && sc.firstAnswers() > 1 && !sc.expiring && !sc.varied:
+	case ix.works.ofRun && sc.firstAnswers() > 1 && !sc.expiring && !sc.varied && !ix.limits.Loss.stated():
 		ix.judgeFirstAnswers(sc, res)
 	}
 }

@@ -74,7 +74,7 @@ func (p Pace) fitClosedLoop(ph *workload.Phase) {
 	atOnce := max(leastAtOnce, int(longestQueue/p.Request))
 	ph.Duplicates = min(ph.Duplicates, atOnce)
 	ph.Clients = min(ph.Clients, atOnce/max(1, ph.Duplicates))
-	keys := max(leastKeys, int(phaseWork/(p.Request+p.Setup)))
+	keys := max(leastKeys, keysOfRoute*len(ph.Mix), int(phaseWork/(p.Request+p.Setup)))
 	switch {
 	case ph.Shape == "situations": // its keys are those of each situation
 		keys = max(1, keys/leastKeys/2)

@@ -22,6 +22,7 @@ In a folder without a target file, or with --bundled, the bundled order server i
 A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a YAML file.
 Without a SCENARIO or a suite, run uses every scenario that the target file has enough information for.
 A scenario of a suite that the target file cannot serve is inconclusive.
+Built-in scenarios send load to every route that has a key, also from a recording or from saved clicks. A route that gets none is inconclusive.
 
 --p99 and --max-errors set limits for each scenario (idemstorm help ci). They leave out the delays and errors that the scenario's faults
 cause. A scenario that has too few requests for a limit first sends more. A run that --stop-at-gate has ended never passes.
@@ -33,6 +34,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
   idemstorm run duplicate-key-race
   idemstorm run --suite quick --out runs/nightly --junit junit.xml
   idemstorm run --suite quick --p99 250ms --max-errors 1% --baseline runs/main
+  idemstorm run --suite quick --p99 250ms --rate 200
   idemstorm run --suite quick --bundled
   idemstorm run body-mismatch --variant no-body-hash
   idemstorm run my-scenario.yaml --dsn postgres://localhost/postgres --seed 7`,
@@ -44,6 +46,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringVar(&f.Suite, "suite", "", "run all built-in scenarios of a suite: quick, race, crash, outage, luck, full, target (default: the named scenarios)")
 	flags.BoolVar(&f.Bundled, "bundled", false, "test the bundled order server, even if there is a target file")
 	flags.StringVar(&f.Baseline, "baseline", "", "print the differences from the earlier runs in this directory, also in the reports; they do not change the exit code (default: none)")
+	flags.StringArrayVar(&f.Routes, "route", nil, "send load only to this route or endpoint; can be repeated (default: all that have a key)")
 	addGateFlags(cmd, &f.Gates)
 	flags.StringVar(&f.Variant, "variant", "", "run a broken variant of the bundled server, see idemstorm zoo list (default: the correct server)")
 	flags.StringVar(&f.Strategy, "strategy", "", "how the bundled server reserves a key (default: set by the scenario): "+strings.Join(contract.StrategyNames(), ", "))
@@ -63,7 +66,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.DurationVar(&f.Duration, "duration", 0, "length of phases that send requests at a fixed rate (default: set by the scenario)")
 	flags.StringVar(&f.Queue, "queue", "", "let the workers of this PostgreSQL database send the load to a running service, see idemstorm worker (default: this process sends it)")
 	flags.StringVar(&f.Share, "shard", "", "send only this share of the load to a running service, such as 2/4 for share 2 of 4; then use idemstorm merge. i/4 reads the number from JOB_COMPLETION_INDEX (default: send everything)")
-	flags.Float64Var(&f.Arrivals, "rate", 0, "requests per second in phases with a fixed rate, and at the top of a ramp (default: set by the scenario)")
+	flags.Float64Var(&f.Arrivals, "rate", 0, "requests per second in phases with a fixed rate, and at the top of a ramp. With --suite and --p99: of the steady traffic that the limit holds for (default: set by the scenario)")
 	addTargetFlags(cmd, &f.Selection)
 	addStrictFlag(cmd, &f.Strict)
 	flags.BoolVar(&f.NoCanary, "no-canary", false, "with --suite: do not first check that a broken server is detected")

@@ -34,6 +34,7 @@ func (r *recorder) routes(ctx context.Context, private string) (routes []*route,
 		return nil, err
 	}
 	o := r.setup.o // with the repairs of the recording
+	r.reads = heard.Reads
 	log := filepath.Join(o.Out, recordLog)
 	file, err := specfile.Read(o.File)
 	if err != nil {
@@ -113,7 +114,7 @@ func routeOf(s *setup, w requestWriter, file []byte, settings record.Settings) *
 		r.NotTested = "its request cannot be sent again: " + s.plan.shared.OneLine(err)
 		return r
 	}
-	r.Request = requestOf(own)
+	r.Request, r.hasKey = requestOf(own), own.Key.In != target.KeyInNone
 	if own.Key.In == target.KeyInHeader && !r.signed {
 		r.KeyHeader = own.Key.Header
 	}

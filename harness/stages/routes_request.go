@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/base/textfile"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file writes a recorded request as fields of a target file.
@@ -67,6 +68,13 @@ func (w requestWriter) rewrite(fields string, session record.Session) (string, e
 		if err != nil {
 			return "", err
 		}
+		var own struct{ Key struct{ In, Name, Format string } }
+		if _ = yaml.Unmarshal([]byte(text), &own); step.Makes && own.Key.In == "header" { // it was read before
+			r.Headers = maps.Collect(maps.All(r.Headers))
+			if r.Headers[own.Key.Name] = "{{key}}"; own.Key.Format == string(target.KeyQuoted) {
+				r.Headers[own.Key.Name] = `"{{key}}"`
+			}
+		}
 		setup = append(setup, map[string]any{"request": r, "save": given.add(step)})
 	}
 	r, err := given.request(fields)
@@ -95,6 +103,9 @@ func (n *renewed) add(step record.SessionStep) map[string]string {
 	save := map[string]string{}
 	for _, place := range slices.Sorted(maps.Keys(step.Values)) {
 		name, value := fmt.Sprintf("saved_%d_token", len(n.values)), step.Values[place]
+		if step.Makes { // no secret
+			name = fmt.Sprintf("made_%d", len(n.values))
+		}
 		save[name] = place
 		n.values = append(n.values, value, "{{"+name+"}}", url.QueryEscape(value), "{{"+name+"}}")
 	}

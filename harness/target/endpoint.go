@@ -54,9 +54,10 @@ type Endpoint struct {
 	Key      *Key            `yaml:"key"`      // default: that of the file
 	Contract *Contract       `yaml:"contract"` // default: that of the file
 	Webhook  *webhook.Signer `yaml:"webhook"`  // default: that of the file
-	Setup    []SetupStep     `yaml:"setup"`    // default: that of the file
+	Setup    []SetupStep     `yaml:"setup"`    // replaces the file's requests with the same for, and those that save the same names
 
 	name   string
+	setup  string // see Sender
 	known  []string // placeholders
 	loaded time.Time
 	path   template
@@ -166,6 +167,15 @@ func (t *Target) Endpoint(name string) (e *Endpoint, found bool) {
 
 // Name is the name of the endpoint in scenarios.
 func (e *Endpoint) Name() string { return e.name }
+
+// Sender is the user of a key at this endpoint.
+func (e *Endpoint) Sender(key string, user int64) Sender { return Sender{key, user, e.setup} }
+
+// IsProtected reports whether the endpoint promises to execute a repeated request only once.
+func (e *Endpoint) IsProtected() bool { return !e.NoKey && !e.NoReplay }
+
+// IsRead reports whether the endpoint is declared to do no work.
+func (e *Endpoint) IsRead() bool { return e.NoKey && e.Effect.None }
 
 // Has says whether the endpoint has a request of a kind.
 func (e *Endpoint) Has(kind Kind) bool { return e.bodies[kind] != nil || kind == Usual }

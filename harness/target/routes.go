@@ -21,6 +21,9 @@ type RouteSettings struct {
 	Webhook  *webhook.Signer `yaml:"webhook"`
 }
 
+// listening is the Record of a file with clicks, since all that holds for a recording holds for them. It is never run.
+const listening = "--listen"
+
 // Records reports whether the requests are still to be recorded.
 func (t Target) Records() bool { return t.Record != "" && t.route == "" }
 
@@ -59,7 +62,7 @@ func (e Endpoint) hasSettings() bool {
 // of its operations.
 func (t Target) refusesWithoutKey(e Endpoint) bool {
 	isNew := strings.Contains(e.Path+e.Body.Text, "{{unique}}") || len(t.Steps(SetupForKey)) > 0
-	return e.NoKey && isNew && !e.hasSettings() && t.Contract.Replay.Does == "refuses"
+	return e.NoKey && !e.IsRead() && isNew && !e.hasSettings() && t.Contract.Replay.Does == "refuses"
 }
 
 // narrow makes a decoded file the target of one route; "" is the main one. That one keeps the endpoints which it can
@@ -73,7 +76,7 @@ func (t *Target) narrow(route, origin string) error {
 		if route == "" && (t.Record != "" || t.Running() || t.hasOwnRequests()) {
 			return errors.New("listen: your clicks are the requests; leave out record, request, endpoints, message, setup and url")
 		}
-		t.Record = "--listen" // all that holds for a recording holds for clicks. It is never run
+		t.Record = listening
 	}
 	settings := t.Routes[route]
 	switch {
@@ -107,9 +110,7 @@ func (t *Target) narrow(route, origin string) error {
 		if route != t.declared[0] {
 			t.Main, t.AnyOrder = route, false
 		}
-		if e.Setup != nil {
-			t.Setup = e.Setup
-		}
+		t.Setup = e.withShared(t.Setup)
 	}
 	t.take(settings)
 	return nil
@@ -141,4 +142,18 @@ func (t Target) validateRoutes(name string, data []byte) error {
 		}
 	}
 	return nil
+}
+
+// withShared returns the setup of an endpoint, given that of its file. A log-in of the file stays beside its own steps.
+func (e Endpoint) withShared(file []SetupStep) []SetupStep {
+	if e.Setup == nil {
+		return file
+	}
+	isReplaced := func(s SetupStep) bool {
+		return len(e.Setup) == 0 || s.scope() == SetupForKey || slices.ContainsFunc(e.Setup, func(own SetupStep) bool {
+			savesToo := func(name string) bool { return own.Save[name] != "" }
+			return own.scope() == s.scope() || slices.ContainsFunc(slices.Collect(maps.Keys(s.Save)), savesToo)
+		})
+	}
+	return append(slices.DeleteFunc(slices.Clone(file), isReplaced), e.Setup...)
 }

@@ -66,3 +66,26 @@ func TestTheWordThatBeginsAPathIsNoSecret(t *testing.T) {
 		t.Error(said)
 	}
 }
+
+func TestEndpointsWithTheirOwnSetupShareALoadAndALogIn(t *testing.T) {
+	text := []byte(withEndpoints + `  refund:
+    path: /orders/{{order}}/refund
+    setup: [{request: {path: /orders}, save: {order: id}}]
+setup: [{for: user, request: {path: /login}, save: {token: token}}]
+auth: {Authorization: "{{token}}"}
+`)
+	whole, err := target.Parse("/project/idemstorm.yaml", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	groups, err := target.Groups(whole, text, whole.RouteNames())
+	if err != nil || len(groups) != 2 || len(groups[0].AllEndpoints()) != 3 || groups[1].Key.In != target.KeyInNone {
+		t.Fatalf("%v: %d groups", err, len(groups))
+	}
+	g := groups[0]
+	refund, _ := g.Endpoint("refund")
+	own, login := g.StepsOf(refund.Sender("", 1), target.SetupForKey), g.StepsOf(refund.Sender("", 1), target.SetupForUser)
+	if len(own) != 1 || len(login) != 1 || !slices.Equal(login, g.Steps(target.SetupForUser)) || len(g.Steps(target.SetupForKey)) > 0 {
+		t.Errorf("%v and %v of %+v", own, login, g.Setup)
+	}
+}

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"crypto/sha256"
 	"cmp"
 	"fmt"
 	"maps"
@@ -39,8 +40,9 @@ var SetupScopes = []SetupFor{SetupForRun, SetupForUser, SetupForKey}
 
 // Sender is a user with one of their keys.
 type Sender struct {
-	Key  string
-	User int64
+	Key   string
+	User  int64
+	Setup string // names the setup requests of its endpoint; "" for those of the main one
 }
 
 // Saved are the values that setup requests have saved, by their names.
@@ -62,14 +64,34 @@ func (s SetupStep) scope() SetupFor {
 	return s.For
 }
 
-// Steps are the setup steps of a scope, by their places in the file.
-func (t Target) Steps(scope SetupFor) (places []int) {
+// Steps are the main endpoint's setup steps of a scope, by their places in the file.
+func (t Target) Steps(scope SetupFor) []int { return t.StepsOf(Sender{}, scope) }
+
+// StepsOf is Steps for the endpoint of a sender.
+func (t Target) StepsOf(sender Sender, scope SetupFor) (places []int) {
+	if t.setups != nil {
+		return slices.DeleteFunc(slices.Clone(t.setups[sender.Setup]), func(i int) bool { return t.Setup[i].scope() != scope })
+	}
 	for i, s := range t.Setup {
 		if s.scope() == scope {
 			places = append(places, i)
 		}
 	}
 	return places
+}
+
+// Credentials lists the values of a setup step that requests send in a header.
+func (t Target) Credentials(place int) (names []string) {
+	headers := fmt.Sprint(t.Auth, t.Users)
+	for _, e := range t.endpoints {
+		headers += fmt.Sprint(e.Headers)
+	}
+	for name := range t.Setup[place].Save {
+		if strings.Contains(headers, "{{"+name+"}}") {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // savedNames are the names of all saved values. If the seed command makes the users' tokens, {{token}} in auth stands for them.
@@ -91,6 +113,10 @@ func (t Target) HasTraceContext() bool { return t.tracesItself }
 
 // SetupRequest is the request of a setup step. It has the headers of its user whose values are known by then. It carries no key unless the file says so.
 func (t Target) SetupRequest(place int, base string, user map[string]string, v Values) (*http.Request, error) {
+	if t.Record != "" && t.setups != nil { // a recorded request has had a key of its own
+		sum := sha256.Sum256(fmt.Append(nil, v.Key, place))
+		v.Seed, v.Key = v.Key, t.Key.Of(KeyBytes(sum[:16]))
+	}
 	return t.newRequest(fmt.Sprintf("setup[%d].request", place), t.Setup[place].Request, base, user, v)
 }
 

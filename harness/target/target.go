@@ -62,13 +62,13 @@ type Target struct {
 
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
 
-	Record        string                   `yaml:"record"`          // instead of request: a shell line, such as npm test, whose requests idemstorm test records
+	Record        string                   `yaml:"record"`          // instead of request: a shell line, such as npm test, whose requests are recorded
 	Listen        bool                     `yaml:"listen"`          // instead of record: the requests are the clicks that idemstorm test --listen has saved
 	Routes        map[string]RouteSettings `yaml:"routes"`          // with record: settings of single routes, by their names
 	OpenAPI       string                   `yaml:"openapi"`         // with record: document that names the routes; default: openapi.yaml, .yml or .json beside this file
 	MayRepeat     []string                 `yaml:"may_repeat"`      // routes without a key that are meant to do their work again
 	MustNotRepeat []string                 `yaml:"must_not_repeat"` // routes without a key that are tested for duplicates all the same
-	Untested      []string                 `yaml:"untested"`        // routes and duties for which the test needs no verdict
+	Untested      []string                 `yaml:"untested"`        // routes and duties that need no verdict
 	KeyName       string                   `yaml:"-"`               // of a file that records: what its field key has named
 
 	Message   Message              `yaml:"message"`   // instead of request, for a consumer of a broker
@@ -126,6 +126,7 @@ type Target struct {
 	tracesItself  bool
 	route, origin string   // see ForRoute; "" for a whole file
 	declared      []string // the names of all endpoints of the file, the main one first
+	setups        map[string][]int // the places in Setup, by Sender.Setup; nil if all endpoints have all steps
 	settings      Settings // what the scenario asks of the server; see With
 	variant       string
 
@@ -250,12 +251,18 @@ func nameOf(file string) string {
 
 // Parse reads a target from data. Errors have the form "name:line:column: field: what is wrong; what to write".
 func Parse(name string, data []byte) (Target, error) {
-	route, origin, own := cutRouteMark(data)
+	route, origin, _ := cutRouteMark(data)
+	return parse(name, data, func(read *Target) error { return read.narrow(route, origin) })
+}
+
+// parse is Parse with another choice of routes.
+func parse(name string, data []byte, narrow func(*Target) error) (Target, error) {
+	_, origin, own := cutRouteMark(data)
 	read, err := decode(name, cmp.Or(origin, name), data)
 	if err != nil {
 		return Target{}, err
 	}
-	if err := read.narrow(route, origin); err != nil {
+	if err := narrow(&read); err != nil {
 		return Target{}, specfile.Place(name, data, err)
 	}
 	t, err := read.Complete(name)

@@ -31,11 +31,10 @@ const (
 
 // setup is what the setup requests of a testbed have saved.
 type setup struct {
-	mu    sync.Mutex
-	run   map[string]string // nil before the requests for the run were sent
-	users map[int64]map[string]string
-	keys  target.Saved
-	took  time.Duration // see SetupTook
+	mu     sync.Mutex
+	logins map[loginID]*login // nil before the first request
+	keys   target.Saved
+	took   time.Duration // see SetupTook
 
 	atFirst atomic.Bool // the requests go to the first server, whose files are being watched
 }
@@ -51,14 +50,14 @@ func (b *Testbed) SetupTook() time.Duration {
 func (b *Testbed) ForgetSetup() {
 	b.setup.mu.Lock()
 	defer b.setup.mu.Unlock()
-	b.setup.run = nil
+	b.setup.logins = nil
 }
 
 // Saved is what the setup requests have saved for a sender.
 func (b *Testbed) Saved(s target.Sender) map[string]string {
 	b.setup.mu.Lock()
 	defer b.setup.mu.Unlock()
-	return b.setup.keys[s]
+	return b.Logins.renew(b.setup.keys[s])
 }
 
 // SetUp sends the setup requests of the target file for senders that have not had theirs yet. limit delays the requests; nil does not. sent is called
@@ -79,10 +78,10 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 
 	clients := 1 // a service may answer them one after the other, so each may take as long as all
 
-	// send sends the requests of a scope, one after the other, and returns the values with those known before.
-	send := func(ctx context.Context, scope target.SetupFor, key string, user int64, known map[string]string) (map[string]string, error) {
+	// send sends some requests, one after the other, and returns the values with those known before.
+	send := func(ctx context.Context, places []int, sender target.Sender, known map[string]string) (map[string]string, error) {
 		values := maps.Clone(known)
-		for _, place := range b.Target.Steps(scope) {
+		for _, place := range places {
 			if limit != nil {
 				if err := limit.Wait(ctx); err != nil {
 					return nil, err
@@ -93,7 +92,12 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 			gaveUp := throttle.Do(ctx, func() (bool, string) {
 				within, cancel := context.WithTimeout(ctx, time.Duration(clients)*setupWithin)
 				defer cancel()
-				saved, err = b.sendSetup(within, client, place, users[user].Headers, target.Values{Key: key, Saved: values})
+				b.Logins.Send(within, sender.User, func() (status int) {
+					v := target.Values{Key: sender.Key, Saved: b.Logins.renew(values)}
+					saved, err = b.sendSetup(within, client, place, users[sender.User].Headers, v)
+					refused, _ := errors.AsType[refusedStep](err)
+					return refused.status
+				})
 				if err == nil && len(b.Replicas) > 0 {
 					b.Attached().Served.Add(b.Replicas[len(b.Replicas)-1].Process())
 				}
@@ -101,7 +105,7 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 				return errors.As(err, &limited), limited.retryAfter
 			})
 			if errors.As(gaveUp, new(throttle.Error)) {
-				return nil, refusedStep{gaveUp, place}
+				return nil, refusedStep{error: gaveUp, place: place}
 			}
 			if err = cmp.Or(gaveUp, err); err != nil {
 				return nil, err
@@ -116,31 +120,45 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 		}
 		return strconv.FormatInt(user, 10)
 	}
-	var err error
-	if s.run == nil {
-		first := b.Accounts.Users[0].ID
-		if s.run, err = send(ctx, target.SetupForRun, b.Target.Key.NewKey(), first, map[string]string{target.UserField: name(first)}); err != nil {
-			return err
-		}
-		s.users, s.keys = map[int64]map[string]string{}, target.Saved{}
+	if s.logins == nil {
+		s.logins, s.keys = map[loginID]*login{}, target.Saved{}
 	}
+
+	// logIn sends the requests of a user or of the run, unless that was done, and returns their values.
+	logIn := func(id loginID, places []int, user int64, known map[string]string) (map[string]string, error) {
+		if s.logins[id] == nil {
+			l := &login{loginID: id, places: places, key: b.Target.Key.NewKey(), account: users[user]}
+			var err error
+			known[target.UserField] = name(user)
+			if l.values, err = send(ctx, places, target.Sender{Key: l.key, User: user}, known); err != nil {
+				return nil, err
+			}
+			s.logins[id] = l
+			b.Logins.add(l)
+		}
+		return s.logins[id].values, nil
+	}
+	first, ofUsers := b.Accounts.Users[0].ID, target.Saved{}
 	for _, sender := range senders {
-		if s.users[sender.User] != nil {
+		if sender.Key = ""; ofUsers[sender] != nil {
 			continue
 		}
-		known := maps.Clone(s.run)
-		if sender.User != b.Accounts.Users[0].ID { // the session of the run is that of the first user
+		ofRun, ofUser := b.Target.StepsOf(sender, target.SetupForRun), b.Target.StepsOf(sender, target.SetupForUser)
+		known, err := logIn(loginID{steps: fmt.Sprint(ofRun), ofRun: true}, ofRun, first, map[string]string{})
+		if err != nil {
+			return err
+		}
+		if known = maps.Clone(known); sender.User != first { // the session of the run is that of the first user
 			browser.Jar(known).Forget()
 		}
-		known[target.UserField] = name(sender.User)
-		if s.users[sender.User], err = send(ctx, target.SetupForUser, b.Target.Key.NewKey(), sender.User, known); err != nil {
-			delete(s.users, sender.User)
+		if ofUsers[sender], err = logIn(loginID{steps: fmt.Sprint(ofRun, ofUser), user: sender.User}, ofUser, sender.User, known); err != nil {
 			return err
 		}
 	}
 	var saving sync.Mutex // guards keys
 	forKey := func(ctx context.Context, sender target.Sender) error {
-		values, err := send(ctx, target.SetupForKey, sender.Key, sender.User, s.users[sender.User])
+		known := ofUsers[target.Sender{User: sender.User, Setup: sender.Setup}]
+		values, err := send(ctx, b.Target.StepsOf(sender, target.SetupForKey), sender, known)
 		if err != nil {
 			return err
 		}
@@ -156,11 +174,14 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 	if len(left) == 0 {
 		return nil
 	}
+	stepsOf := func(sender target.Sender) int { return len(b.Target.StepsOf(sender, target.SetupForKey)) }
+	timed := max(0, slices.IndexFunc(left, func(sender target.Sender) bool { return stepsOf(sender) > 0 }))
+	left[0], left[timed] = left[timed], left[0]
 	began := time.Now()
 	if err := forKey(ctx, left[0]); err != nil {
 		return err
 	}
-	took, requests := time.Since(began), len(b.Target.Steps(target.SetupForKey))
+	took, requests := time.Since(began), stepsOf(left[0])
 	if requests > 0 && (s.took == 0 || took < s.took) {
 		s.took = took
 	}
@@ -242,7 +263,7 @@ func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int,
 		err = b.Target.ReadSetupCalls(place, calls.Take(), saved)
 	}
 	if err != nil {
-		return nil, refusedStep{fmt.Errorf("%s: %w", b.Target.File(), b.withCallTrouble(err)), place}
+		return nil, refusedStep{fmt.Errorf("%s: %w", b.Target.File(), b.withCallTrouble(err)), place, resp.StatusCode}
 	}
 	return saved, nil
 }
@@ -250,7 +271,8 @@ func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int,
 // refusedStep is the error of a setup request whose answer is of no use.
 type refusedStep struct {
 	error
-	place int
+	place  int
+	status int
 }
 
 func (e refusedStep) Unwrap() error { return e.error }

@@ -129,6 +129,7 @@ type reportPage struct {
 	Series, Rare []stats.Summary // of the latency table: the important ones, and the rest
 	Clipped      int64           // latencies that the histograms could not hold
 	Endpoints    []endpointRow
+	Routes []model.RouteRow
 	Failures     model.FailureTable
 	Baseline     *model.BaselineTable
 }
@@ -167,7 +168,7 @@ func WriteWithBaseline(w io.Writer, run verdict.Run, b *model.Baseline) error {
 		}
 	}
 	if len(r.Endpoints) > 1 {
-		p.Endpoints = endpointRows(r)
+		p.Endpoints, p.Routes = endpointRows(r), model.RouteRows(r)
 	}
 	for _, f := range model.SortFindings(model.Judged(r.Verdict.Findings)) {
 		p.Findings = append(p.Findings, findingView{Finding: f, Meaning: model.MeaningOf(r, f.Invariant)})

@@ -22,6 +22,7 @@ type indexPage struct {
 	PageHead
 	First    pageHeader
 	Items    []indexItem
+	Routes []model.RouteRow
 	Baseline *model.BaselineTable
 }
 
@@ -43,7 +44,7 @@ func WriteIndexWithBaseline(w io.Writer, entries []Entry, b *model.Baseline) err
 		item := newIndexItem(e)
 		items, runs = append(items, item), append(runs, item.Run)
 	}
-	p := indexPage{First: newPageHeader(runs...), Items: items}
+	p := indexPage{First: newPageHeader(runs...), Items: items, Routes: model.RouteRows(runs...)}
 	if b != nil {
 		p.Baseline = new(model.NewBaselineTable(*b))
 	}

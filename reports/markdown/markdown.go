@@ -88,7 +88,7 @@ func write(w io.Writer, differences []byte, runs []verdict.Run) error {
 	} else if len(sections) > 1 {
 		parts = suiteParts(sections, runs)
 	}
-	text, err := fillMarkdown(sections, differences, parts)
+	text, err := fillMarkdown(sections, differences, slices.Insert(parts, 0, part{"routes", model.RouteRows(runs...), 1}))
 	if err != nil {
 		return fmt.Errorf("write summary: %w", err)
 	}

@@ -83,6 +83,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		}
 	}
 
+	p.loadOfRoutes(runs)
 	p.gatesOf(runs)
 
 	// An invariant has passed if it held in one run, and was neither violated nor left open in any.
@@ -107,6 +108,27 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 	p.Coverage(runs)
 	return p.write(w)
+}
+
+// loadOfRoutes prints a row for each route.
+func (p *Printer) loadOfRoutes(runs []verdict.Run) {
+	var rows [][]string
+	var styles []style
+	for _, r := range model.RouteRows(runs...) {
+		rows, styles = append(rows, []string{r.Route, r.Keys, r.Doubled, r.Lost, r.Errors, r.P99}), append(styles, plain)
+		if r.Harmed {
+			styles[len(styles)-1] = statusStyle(result.Violated)
+		}
+	}
+	if len(rows) == 0 {
+		return
+	}
+	columns := []model.Column{{Head: "route", Flexible: true}}
+	for _, head := range []string{"keys", "doubled", "lost", "errors", "p99"} {
+		columns = append(columns, model.Column{Head: head, Right: true})
+	}
+	p.Line("")
+	p.table(0, columns, rows, styles)
 }
 
 // gatesOf prints the gates of several runs in one table.

@@ -1,6 +1,8 @@
 package suite
 
 import (
+	"time"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/target/orderserver"
+	"github.com/idemstorm/idemstorm/harness/stages"
 )
 
 // Scripts read the folders of these scenarios, so a service keeps each one that it can run.
@@ -39,7 +42,7 @@ func TestAScenarioOfASuiteThatCannotRunIsInconclusiveInEachFormat(t *testing.T) 
 	}
 	f := Options{Suite: "quick", Out: t.TempDir(), Quiet: true}
 	f.File, f.Target = "shop.yaml", described
-	chosen, err := f.choose(nil)
+	chosen, err := f.choose(nil, []stages.Load{{Target: described}})
 	if err != nil || len(chosen) != 4 || chosen[3].unfit == nil {
 		t.Fatalf("%v, %+v", err, chosen)
 	}
@@ -53,4 +56,45 @@ func TestAScenarioOfASuiteThatCannotRunIsInconclusiveInEachFormat(t *testing.T) 
 			t.Errorf("%s does not say why:\n%s", name, text)
 		}
 	}
+}
+
+func TestEachRouteGetsTheScenariosThatNameNone(t *testing.T) {
+	const file = `version: 6
+start: {command: [./shop]}
+schema: {sql: CREATE TABLE orders ()}
+redis: {env: REDIS_URL}
+untested: [spare]
+endpoints:
+  balance: {method: GET, path: /balance, no_key: true, effect: {none: true}}
+  buy: {path: /orders}
+  hook: {path: /events, key: {header: Event-Id}}
+  pay: {path: /payments}
+  spare: {path: /spare}
+`
+	f := Options{Suite: "quick", Arrivals: 100, Gates: Gates{p99: time.Second}}
+	f.File = filepath.Join(t.TempDir(), "shop.yaml")
+	if err := errors.Join(os.WriteFile(f.File, []byte(file), 0o644), load(&f)); err != nil {
+		t.Fatal(err)
+	}
+	loads, _, err := f.loads(t.Context(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	chosen, err := f.choose(nil, loads)
+	routes := map[string]string{}
+	for _, c := range chosen {
+		routes[c.Name] = strings.Join(c.Routes(), " ")
+	}
+	for name, want := range map[string]string{
+		"retry-storm": "buy pay", "redis-outage": "balance buy pay", "steady": "balance buy pay", "retry-storm-hook": "hook", "steady-hook": "hook",
+	} {
+		if routes[name] != want {
+			t.Errorf("%s: %q, want %q; %v", name, routes[name], want, err)
+		}
+	}
+}
+
+func load(f *Options) (err error) {
+	f.Target, err = target.Load(f.File)
+	return err
 }

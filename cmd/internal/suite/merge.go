@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // Merge judges the shares of a load as one run. args are their directories, and perhaps a target file.
@@ -33,6 +34,10 @@ func Merge(ctx context.Context, stdout io.Writer, f Options, args []string) erro
 	if err != nil || len(found) == 0 {
 		return exitcode.With(verdict.ExitUsage, fmt.Errorf("%s: it holds no run; name the --out of each share", dirs[0]))
 	}
+	loads, _, err := f.loads(ctx, "") // nothing is recorded
+	if err != nil {
+		return err
+	}
 	var runs []verdict.Run
 	for _, path := range found {
 		name := filepath.Base(filepath.Dir(path))
@@ -40,7 +45,8 @@ func Merge(ctx context.Context, stdout io.Writer, f Options, args []string) erro
 		for _, dir := range dirs {
 			shares = append(shares, filepath.Join(dir, name))
 		}
-		run, err := run.Merge(ctx, run.Options{Target: f.Target, Dir: filepath.Join(out.dir, name), Progress: out.progress(name)}, shares)
+		sent, _ := scenarios.Load(filepath.Join(dirs[0], name, run.FileScenario)) // Merge reports the error
+		run, err := run.Merge(ctx, run.Options{Target: loads[ownLoad(sent, loads)].Target, Dir: filepath.Join(out.dir, name), Progress: out.progress(name)}, shares)
 		if err != nil {
 			return exitcode.With(verdict.ExitUsage, exitcode.ByCause(err))
 		}

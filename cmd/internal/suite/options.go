@@ -31,6 +31,7 @@ type Options struct {
 	Pace                           *scenarios.Pace
 	Gates                          Gates
 	Queue, Share                   string
+	Routes []string
 
 	Out, JUnit, Metrics, Baseline string
 	Quiet, Verbose, JSON          bool
@@ -53,6 +54,8 @@ func (f Options) check(chosen []namedScenario) error {
 		return fmt.Errorf("--rate: %v is negative", f.Arrivals)
 	case f.File == "" && len(f.Owned) > 0:
 		return errors.New("--i-own-this-target: needs --target")
+	case f.File == "" && len(f.Routes) > 0:
+		return errors.New("--route: needs --target")
 	case f.Baseline != "" && f.Share != "":
 		return errors.New("--baseline: a share has no verdict to compare; remove it, and use idemstorm compare after idemstorm merge")
 	case f.Rate < 0 || f.Total < 0:

@@ -24,10 +24,11 @@ import (
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/target/zoo"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 )
 
 // Run runs the chosen scenarios one after another on one PostgreSQL server.
-func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error {
+func Run(ctx context.Context, stdout io.Writer, f Options, args []string) (failed error) {
 	args, err := f.TakeArgument(args)
 	if err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
@@ -35,10 +36,11 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error 
 	if err := f.Choose(f.asksForBundled()); err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
 	}
+	f.MayRecord = true
 	if err := f.Load(); err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
 	}
-	chosen, err := f.choose(args)
+	named, err := findNamed(args)
 	if err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
 	}
@@ -46,10 +48,6 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error 
 		return exitcode.With(verdict.ExitUsage, fmt.Errorf("--strategy: %q is none of %s", f.Strategy, strings.Join(contract.StrategyNames(), ", ")))
 	}
 	if err := f.checkShared(); err != nil {
-		return exitcode.With(verdict.ExitUsage, err)
-	}
-	earlier, err := readBaseline(f.Baseline, chosen)
-	if err != nil {
 		return exitcode.With(verdict.ExitUsage, err)
 	}
 	if f.Seed == 0 {
@@ -60,6 +58,24 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) error 
 		return err
 	}
 	defer tidy()
+	private, err := tempdir.New("idemstorm-routes-")
+	if err != nil {
+		return err
+	}
+	defer func() { failed = errors.Join(failed, private.Remove()) }()
+	loads, missed, err := f.loads(ctx, private.Path)
+	if err != nil {
+		return err
+	}
+	chosen, err := f.choose(named, loads)
+	if err != nil {
+		return exitcode.With(verdict.ExitUsage, err)
+	}
+	earlier, err := readBaseline(f.Baseline, chosen)
+	if err != nil {
+		return exitcode.With(verdict.ExitUsage, err)
+	}
+	chosen = append(chosen, missed...)
 	out := newOutput(stdout, f)
 	out.baseline = earlier
 	if f.File == "" {
@@ -134,11 +150,16 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			continue
 		}
 		c.StopAtGate = c.StopAtGate || f.Gates.Stop
+		rate, p99, isSteady := f.Arrivals, f.Gates.p99, c.ref == scenarios.Steady
+		if f.limitHasRate() && !isSteady {
+			rate, p99 = 0, 0
+		}
 		run, err := runWhole(ctx, postgres, out, run.Options{
-			Scenario: c.Scenario, Ref: c.ref, Target: f.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
-			Duration: f.Duration, Rate: f.Arrivals, Plan: f.Plan, Pace: f.Pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
+			State: c.load.State, Routes: c.load.Routes, Spread: c.spread, GateRoutes: isSteady,
+			Scenario: c.Scenario, Ref: c.ref, Target: c.load.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
+			Duration: f.Duration, Rate: rate, Plan: f.Plan, Pace: f.Pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
-			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: f.Gates.p99, MaxErrors: f.Gates.maxErrors,
+			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: p99, MaxErrors: f.Gates.maxErrors,
 		})
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)

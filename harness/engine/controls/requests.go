@@ -20,7 +20,7 @@ func WithClient(c *service.Client) Prepare {
 func at(c *service.Client, asked Asked, user target.Account) Prepare {
 	endpoint := asked.Endpoint
 	return func(ctx context.Context, kind effect.Kind, n int) (Request, error) {
-		key, err := c.PrepareKey(ctx, user)
+		key, err := c.PrepareKeyAt(ctx, endpoint, user)
 		body, sent, urls := asked.Kind, key, c.Bed.URLs()
 		switch kind {
 		case effect.Refusal:
@@ -34,7 +34,7 @@ func at(c *service.Client, asked Asked, user target.Account) Prepare {
 				return a.Status, a.Body, err
 			}}, err
 		}
-		filled := endpoint.Render(body, target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})})
+		filled := endpoint.Render(body, target.Values{Key: key, Saved: c.Bed.Saved(endpoint.Sender(key, user.ID))})
 		return Request{Key: key, Path: filled.Path, Body: string(filled.Body), Send: func(ctx context.Context) (int, []byte, error) {
 			a, err := c.AskAs(ctx, urls[n%len(urls)], endpoint, body, user, key, sent)
 			return a.Status, a.Body, err

@@ -156,3 +156,12 @@ func TestAnAnswerIsRecordedAsItCame(t *testing.T) {
 		}
 	}
 }
+
+func TestARequestHasOneUserAgent(t *testing.T) {
+	for shared, want := range map[string]string{"": "idemstorm", "Accept: */*\r\nUser-Agent: shop\r\n": "shop"} {
+		b, err := server{}.appendRequest(nil, &history.Operation{Method: "POST", Path: "/"}, shared, "")
+		if text := string(b); err != nil || strings.Count(text, "User-Agent") != 1 || !strings.Contains(text, "User-Agent: "+want) {
+			t.Errorf("%v: %s", err, text)
+		}
+	}
+}

@@ -49,6 +49,7 @@ type Config struct {
 	MaxLate   time.Duration   // p99 of the lateness of an open loop above which its latencies are doubtful; default 50ms
 
 	Webhook webhook.Signer // signs each attempt; optional
+	Logins  Logins         // optional
 
 	// Enter waits until a phase that is planned for a time may start. leave is called at its end. Optional.
 	Enter func(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func())

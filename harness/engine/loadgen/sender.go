@@ -27,6 +27,7 @@ type sender struct {
 	latency *stats.Recorder
 	groups  map[[2]string]string // latency groups by route and answer
 	request []byte
+	prepared int64 // when that was written
 	answers *answerFilter
 	second  *sender // of the client's second connection, for twins; nil until there are any
 }
@@ -85,7 +86,13 @@ type attemptPlan struct {
 func (s *sender) attempt(ctx context.Context, t attemptPlan) (history.Attempt, contract.Answer) {
 	replica := s.replicaOf(t.op, t.n)
 	a := history.Attempt{Op: t.op.ID, N: t.n, Replica: replica + 1, IntendedNS: t.intended, Settle: t.settle}
-	s.exchange(ctx, &t, &a)
+	planned := a
+	if s.exchange(ctx, &t, &a); s.d.hasExpired(ctx, t.op, &a, s.prepared) { // it has tested nothing, and the log-in is no latency
+		t.ready, t.late, t.intended = nil, nil, s.d.now()
+		a = planned
+		a.IntendedNS = t.intended
+		s.exchange(ctx, &t, &a)
+	}
 	meaning := s.finish(&t, &a)
 	return a, meaning
 }
@@ -141,7 +148,8 @@ func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun
 	if _, own := t.op.Headers[history.TraceHeader]; !own && s.d.Traces != "" {
 		trace = history.Trace(s.d.Traces, t.op.ID, t.n)
 	}
-	op := t.op
+	s.prepared = begun
+	op := s.d.loggedIn(t.op)
 	if s.d.Webhook.Active() {
 		op = s.d.signed(op, s.at(max(begun, t.intended)))
 	}

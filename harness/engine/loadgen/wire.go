@@ -30,10 +30,12 @@ func parseServer(target string) (server, error) {
 func (s server) appendRequest(b []byte, o *history.Operation, headers, trace string) ([]byte, error) {
 	b = append(append(b, o.Method...), ' ')
 	b = append(append(append(b, s.prefix...), o.Path...), " HTTP/1.1\r\n"...)
-	if o.Headers["Host"] == "" && !strings.HasPrefix(headers, "Host: ") && !strings.Contains(headers, "\nHost: ") {
+	if o.Headers["Host"] == "" && !hasLine(headers, "\nHost: ") {
 		b = appendHeader(b, "Host", s.Host)
 	}
-	b = append(b, "User-Agent: idemstorm\r\n"...)
+	if o.Headers["User-Agent"] == "" && !hasLine(headers, "\nUser-Agent: ") {
+		b = append(b, "User-Agent: idemstorm\r\n"...)
+	}
 	for len(o.Headers) > 0 && headers != "" { // leave out the lines that the operation replaces
 		line, rest, _ := strings.Cut(headers, "\r\n")
 		name, _, _ := strings.Cut(line, ":")
@@ -63,6 +65,11 @@ func (s server) appendRequest(b []byte, o *history.Operation, headers, trace str
 		return nil, fmt.Errorf("operation %d: a header or the path holds a line break or a space", o.ID)
 	}
 	return append(b, o.Body...), nil
+}
+
+// hasLine takes the beginning of a line with the line break before it.
+func hasLine(lines, start string) bool {
+	return strings.HasPrefix(lines, start[1:]) || strings.Contains(lines, start)
 }
 
 func appendHeader(b []byte, name, value string) []byte {

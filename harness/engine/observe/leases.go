@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"errors"
 	"bytes"
 	"context"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/store"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 )
 
 // Leases lists those of the open window that EndLeases can end. It has none in a store that the test has not started.
@@ -81,4 +83,12 @@ func (o *Observer) withoutBackdating(changes []effect.Change) []effect.Change {
 		}
 	}
 	return slices.DeleteFunc(changes, func(c effect.Change) bool { return c.Old != nil && bytes.Equal(c.Old, c.New) })
+}
+
+// Edit writes into a store. No window shows that, so it belongs between two operations.
+func (o *Observer) Edit(ctx context.Context, e capture.Edit) error {
+	if !o.Active() {
+		return errors.New("the changes are not captured")
+	}
+	return o.Without(ctx, func() error { return o.recorder.Apply(ctx, e) })
 }

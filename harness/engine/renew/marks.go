@@ -95,26 +95,3 @@ func amountOf(d delta.Delta) float64 {
 	return amount
 }
 
-// executionsOfTest is more than one testbed usually gets.
-const executionsOfTest = 5000
-
-// Scarce names a number in a row from which two executions have taken, and which would not last for a test; "" for none.
-func Scarce(executions ...[]effect.Change) string {
-	takenBy := map[[3]string]int{}
-	for n, changes := range executions {
-		for _, c := range changes {
-			for _, d := range delta.Of(c.Old, c.New) {
-				left, _ := delta.Number(d.New)
-				if left < 0 || left >= -amountOf(d)*executionsOfTest {
-					continue
-				}
-				at := [3]string{c.Table, c.Row, d.Path.String()}
-				if earlier, taken := takenBy[at]; taken && earlier != n {
-					return effect.Place{Table: c.TableName(), Column: d.Path.String()}.String()
-				}
-				takenBy[at] = n
-			}
-		}
-	}
-	return ""
-}

@@ -82,7 +82,7 @@ func (r *Client) checkLikeFirst(e *target.Endpoint, answers []contract.Received)
 
 // successes sends a request n times under a new key, and returns the answers before the first that is no success.
 func (r *Client) successes(ctx context.Context, e *target.Endpoint, kind target.Kind, user target.Account, n int) (list []contract.Received, withCookie bool) {
-	key, err := r.NewKey(ctx, user)
+	key, err := r.NewKeyAt(ctx, e, user)
 	if err != nil {
 		return nil, false
 	}

@@ -75,9 +75,15 @@ func NewClient(bed *testbed.Testbed, o Operations) *Client {
 }
 
 // NewKey begins an operation of a user, and returns its key.
-func (r *Client) NewKey(ctx context.Context, user target.Account) (key string, err error) {
+func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error) {
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
+	return r.NewKeyAt(ctx, main, user)
+}
+
+// NewKeyAt is NewKey for any endpoint.
+func (r *Client) NewKeyAt(ctx context.Context, e *target.Endpoint, user target.Account) (key string, err error) {
 	err = r.operations.Begin(ctx, func(ctx context.Context) (err error) {
-		key, err = r.PrepareKey(ctx, user)
+		key, err = r.PrepareKeyAt(ctx, e, user)
 		return err
 	})
 	return key, err
@@ -86,12 +92,18 @@ func (r *Client) NewKey(ctx context.Context, user target.Account) (key string, e
 // PrepareKey makes the key of an operation that is beginning, and sends its setup requests. With the same seed, a
 // service that starts from the beginning gets the same keys, and so the same requests.
 func (r *Client) PrepareKey(ctx context.Context, user target.Account) (string, error) {
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
+	return r.PrepareKeyAt(ctx, main, user)
+}
+
+// PrepareKeyAt is PrepareKey for any endpoint.
+func (r *Client) PrepareKeyAt(ctx context.Context, e *target.Endpoint, user target.Account) (string, error) {
 	r.mu.Lock()
 	sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, len(r.asked)))
 	key := r.Target.Key.Of(target.KeyBytes(sum[:16]))
 	r.asked = append(r.asked, key)
 	r.mu.Unlock()
-	if err := r.Bed.SetUp(ctx, []target.Sender{{Key: key, User: user.ID}}, nil, nil); err != nil {
+	if err := r.Bed.SetUp(ctx, []target.Sender{e.Sender(key, user.ID)}, nil, nil); err != nil {
 		return "", SetupError(err)
 	}
 	return key, nil
@@ -123,17 +135,21 @@ func (r *Client) Ask(ctx context.Context, base string, e *target.Endpoint, kind 
 }
 
 // AskAs sends the request that belongs to a key, under the key that is sent: "" sends none.
-func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key, sent string) (Answer, error) {
+func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key, sent string) (a Answer, err error) {
 	position := ""
 	if e.UsesPosition() && len(user.Positions) > 0 {
 		position = fmt.Sprint(user.Positions[0])
 	}
-	request, headers := r.Target.Sent(e, kind, sent, target.Values{Key: key, Alike: r.Alike, Position: position, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}, user.Headers)
 	succeeded := func() {}
 	if r.OnFresh != nil && kind == target.Usual && r.isFirstUse(key) {
 		succeeded = r.OnFresh()
 	}
-	a, err := r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
+	r.Bed.Logins.Send(ctx, user.ID, func() int {
+		values := target.Values{Key: key, Alike: r.Alike, Position: position, Saved: r.Bed.Saved(e.Sender(key, user.ID))}
+		request, headers := r.Target.Sent(e, kind, sent, values, user.Headers)
+		a, err = r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
+		return a.Received.Status
+	})
 	if err == nil && contract.Success(a.Status) {
 		succeeded()
 		if kind == target.Usual && sent == key {
@@ -145,7 +161,7 @@ func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kin
 
 // AskOther sends one of other_requests under a key.
 func (r *Client) AskOther(ctx context.Context, base string, e *target.Endpoint, other target.OtherRequest, user target.Account, key string) (Answer, error) {
-	values := target.Values{Key: key, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}
+	values := target.Values{Key: key, Saved: r.Bed.Saved(e.Sender(key, user.ID))}
 	_, headers := r.Target.Sent(e, target.Usual, key, values, user.Headers)
 	for name, value := range other.Headers {
 		headers.Set(name, value)

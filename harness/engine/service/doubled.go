@@ -35,7 +35,7 @@ func (r *Client) executesOnce(ctx context.Context, e *target.Endpoint, source st
 	const requests = 2
 	for range requests {
 		user := r.Bed.Accounts.Users[0]
-		again, err := r.NewKey(ctx, user)
+		again, err := r.NewKeyAt(ctx, e, user)
 		if err == nil {
 			_, err = r.Ask(ctx, r.Bed.URLs()[0], e, target.Usual, user, again)
 		}

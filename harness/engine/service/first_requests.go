@@ -97,15 +97,11 @@ func (r *Client) CheckTarget(ctx context.Context) error {
 	if err := r.awaitCompanions(ctx); err != nil {
 		return err
 	}
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
 	for _, base := range r.Bed.URLs() {
-		// A wrong query shows several executions of every request. If it does so of some only, the service is wrong, and the run goes on to show it. A service
-		// that has just started may also fail once.
-		why, again := "", true
-		for n := 0; n < singleRequests && again; n++ {
-			var err error
-			if why, again, err = r.checkRequest(ctx, base); err != nil {
-				return err
-			}
+		why, err := r.CheckEndpoint(ctx, base, main)
+		if err != nil {
+			return err
 		}
 		if why != "" {
 			return fmt.Errorf("%w: %s: %s", ErrTargetFile, r.Target.File(), why)
@@ -118,14 +114,25 @@ func (r *Client) CheckTarget(ctx context.Context) error {
 	return nil
 }
 
+// CheckEndpoint says which field to correct unless a request succeeds, and the evidence shows it once. A wrong query
+// shows several executions of every request. If it does so of some only, the service is wrong, and the run goes on to
+// show it. A service that has just started may also fail once.
+func (r *Client) CheckEndpoint(ctx context.Context, base string, e *target.Endpoint) (why string, err error) {
+	for n, again := 0, true; n < singleRequests && again && err == nil; n++ {
+		why, again, err = r.checkRequest(ctx, base, e)
+	}
+	return why, err
+}
+
 // awaitCompanions sends requests until one has its effect in time: a worker that is still starting would be taken for a slow queue.
 func (r *Client) awaitCompanions(ctx context.Context) error {
 	if len(r.Target.Companions) == 0 {
 		return nil
 	}
 	const tries = 3
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
 	for range tries {
-		if why, _, err := r.checkRequest(ctx, r.Bed.URLs()[0]); err != nil || why == "" {
+		if why, _, err := r.checkRequest(ctx, r.Bed.URLs()[0], main); err != nil || why == "" {
 			return err
 		}
 	}
@@ -134,9 +141,8 @@ func (r *Client) awaitCompanions(ctx context.Context) error {
 
 // checkRequest sends one request under a fresh key. why says which field to correct if it failed or is not shown once. again says that another request may tell
 // more: this one failed with 5xx, or is shown more often.
-func (r *Client) checkRequest(ctx context.Context, base string) (why string, again bool, err error) {
-	endpoint, _ := r.Target.Endpoint(contract.ServiceRoute)
-	key, err := r.NewKey(ctx, r.Bed.Accounts.Users[0])
+func (r *Client) checkRequest(ctx context.Context, base string, endpoint *target.Endpoint) (why string, again bool, err error) {
+	key, err := r.NewKeyAt(ctx, endpoint, r.Bed.Accounts.Users[0])
 	if err != nil {
 		return "", false, err
 	}

@@ -178,7 +178,7 @@ func (b *builder) withoutKey(e *target.Endpoint, kind target.Kind, seed string) 
 		o.User, id = b.positions[0].user, strconv.FormatInt(b.positions[0].id, 10)
 		b.positions = b.positions[1:]
 	}
-	v := b.values(seed, o.User, id)
+	v := b.values(e, seed, o.User, id)
 	r := e.Render(kind, v)
 	o.Path, o.Body, o.Token, o.Headers = r.Path, b.ended(r.Body), r.Token, b.headers(e, o.User, v)
 	return o
@@ -187,7 +187,7 @@ func (b *builder) withoutKey(e *target.Endpoint, kind target.Kind, seed string) 
 // withOtherRequest returns o with a request of another kind under the same key.
 func (b *builder) withOtherRequest(o history.Operation, kind target.Kind) history.Operation {
 	e, _ := b.target.Endpoint(o.Route)
-	r := e.Render(kind, b.values(o.Key, o.User, ""))
+	r := e.Render(kind, b.values(e, o.Key, o.User, ""))
 	o.Body, o.Token = b.ended(r.Body), r.Token
 	if !e.UsesPosition() {
 		o.Path = r.Path
@@ -202,17 +202,19 @@ func (b *builder) withOtherRequest(o history.Operation, kind target.Kind) histor
 func (b *builder) as(user int64, o history.Operation) history.Operation {
 	o.User = user
 	if len(b.target.Setup) > 0 {
-		return b.filled(o, b.values(o.Key, user, ""))
+		e, _ := b.target.Endpoint(o.Route)
+		return b.filled(o, b.values(e, o.Key, user, ""))
 	}
 	return o
 }
 
 // withNewValues returns o with other generated values, under the same key.
 func (b *builder) withNewValues(o history.Operation) history.Operation {
-	if e, _ := b.target.Endpoint(o.Route); e.UsesPosition() {
+	e, _ := b.target.Endpoint(o.Route)
+	if e.UsesPosition() {
 		return o
 	}
-	v := b.values(o.Key, o.User, "")
+	v := b.values(e, o.Key, o.User, "")
 	v.Seed = b.key()
 	return b.filled(o, v)
 }
@@ -226,8 +228,8 @@ func (b *builder) filled(o history.Operation, v target.Values) history.Operation
 }
 
 // values are the values for a request under a key.
-func (b *builder) values(key string, user int64, position string) target.Values {
-	sender := target.Sender{Key: key, User: user}
+func (b *builder) values(e *target.Endpoint, key string, user int64, position string) target.Values {
+	sender := e.Sender(key, user)
 	if b.needs != nil {
 		b.needs(sender)
 	}

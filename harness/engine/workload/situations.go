@@ -109,7 +109,7 @@ var probes = map[contract.Situation]func(b *builder, client int){
 			o := b.request(e, target.Usual)
 			o.After = b.first(o, contract.DifferentRequest, client)
 			var r target.FilledRequest
-			o.Method, r = e.RenderOther(other, b.values(o.Key, o.User, ""))
+			o.Method, r = e.RenderOther(other, b.values(e, o.Key, o.User, ""))
 			o.Path, o.Body, o.Variation = r.Path, r.Body, other.Difference()
 			o.Request += " with " + o.Variation
 			o.Differs = "only " + o.Variation + " is different"

@@ -61,7 +61,10 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 		out = append(out, other(*o, "other_body", string(v.Body)))
 	}
 	body = string(o.Body)
-	if !object {
+	switch {
+	case body == "":
+		return append(out, same(*o, "byte for byte", body))
+	case !object:
 		return append(out, other(*o, "empty", ""), same(*o, "byte for byte", body))
 	}
 	if at := stringValue.FindStringSubmatchIndex(body); at != nil {
@@ -75,7 +78,7 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 // objectVariants are those that any JSON object has.
 func objectVariants(o history.Operation) []history.Operation {
 	body := string(o.Body)
-	return []history.Operation{
+	variants := []history.Operation{
 		same(o, "byte for byte", body),
 		same(o, "white space", spacedOut(body)),
 		same(o, "key order", reverseMembers(body)),
@@ -85,6 +88,8 @@ func objectVariants(o history.Operation) []history.Operation {
 		other(o, "null", "null"),
 		other(o, "array", "["+body+"]"),
 	}
+	isEmpty := strings.Join(strings.Fields(body), "") == "{}" // then these ask for nothing else
+	return slices.DeleteFunc(variants, func(v history.Operation) bool { return isEmpty && (len(v.Body) == 0 || string(v.Body) == "null") })
 }
 
 // stringOrSign matches a whole JSON string, or a sign outside one.

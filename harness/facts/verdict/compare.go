@@ -213,12 +213,12 @@ func (c Comparison) Exit() int {
 	if broken == 0 && c.regressions(result.Violated) > 0 {
 		return ExitGate
 	}
-	if c.limitsP99() {
+	if c.allowsSlower() {
 		slower = 0
 	}
 	return result.Outcome{
 		Findings: make([]result.Finding, broken), Questions: slices.Repeat([]result.Question{{Kind: result.TooSlow}}, slower),
-		Coverage: result.Coverage{Tested: true, Unsteady: unknown > 0 || c.stoppedSooner() || c.regressions(result.Inconclusive) > 0},
+		Coverage: result.Coverage{Tested: true, Unsteady: unknown > 0 || c.stoppedSooner() || slower == 0 && c.regressions(result.Inconclusive) > 0},
 	}.Exit()
 }
 

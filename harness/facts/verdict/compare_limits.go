@@ -18,7 +18,7 @@ type Regression struct {
 }
 
 // CompareWithin is Compare with limits on the growth of each p99 and on the loss of throughput; nil sets none. A limit is
-// exceeded only beyond the noise. The one on p99 takes the place of the rule that any slower latency fails.
+// exceeded only beyond the noise. If the one on p99 is kept, any latency may be slower by that much.
 func CompareWithin(a, b Side, same *Side, noise float64, p99, throughput *float64) Comparison {
 	c := Compare(a, b, same, noise)
 	if p99 != nil {
@@ -123,8 +123,18 @@ func (c Comparison) regressions(s result.Status) (n int) {
 	return n
 }
 
-func (c Comparison) limitsP99() bool {
-	return slices.ContainsFunc(c.Regressions, func(r Regression) bool { return r.Name != nameOfThroughput })
+// allowsSlower reports whether a limit on p99 is kept, and no other percentile is slower by more than that.
+func (c Comparison) allowsSlower() (limited bool) {
+	for _, r := range c.Regressions {
+		isBeyond := func(l LatencyChange) bool { return l.Trend == Worse && l.Ratio.Low > 1+r.Limit }
+		if r.Name == nameOfThroughput {
+			continue
+		}
+		if limited = true; r.Status != result.Held || slices.ContainsFunc(c.Latencies, isBeyond) {
+			return false
+		}
+	}
+	return limited
 }
 
 // stoppedSooner reports whether B has reasons to doubt that it is whole, and A has none.

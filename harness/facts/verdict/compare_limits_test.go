@@ -22,6 +22,7 @@ func TestALimitOnARegressionDecidesTheComparison(t *testing.T) {
 		"three times as slow":       {5000, 3 * usual, 10, new(0.3), nil, whole, verdict.ExitGate},
 		"which the limit allows":    {5000, 3 * usual, 10, new(3.0), nil, whole, verdict.ExitHeld},
 		"slower within the noise":   {5000, usual * 14 / 10, 10, new(0.1), nil, whole, verdict.ExitInconclusive},
+		"slower, and too few for p99": {100, 4 * usual, 10, new(0.6), nil, whole, verdict.ExitGate},
 		"too few samples":           {100, usual, 10, new(0.3), nil, whole, verdict.ExitInconclusive},
 		"half the throughput":       {5000, usual, 20, nil, new(0.05), whole, verdict.ExitGate},
 		"less, within the noise":    {5000, usual, 12, nil, new(0.05), whole, verdict.ExitInconclusive},

@@ -113,6 +113,11 @@ type Endpoint struct {
 	P50        stats.Quantile   `json:"p50"`   // of the service times of answered attempts
 	P99        stats.Quantile   `json:"p99"`
 	Max        time.Duration    `json:"max_ns"`
+
+	Keys    int64  `json:"keys,omitempty"`    // that were sent; 0 for a route that ignores them
+	Errors  int64  `json:"errors,omitempty"`  // attempts, as in Run.Failures
+	Doubled *int64 `json:"doubled,omitempty"` // violations of at-most-once; missing if that is not known for each route
+	Lost    *int64 `json:"lost,omitempty"`    // likewise of acked-durable
 }
 
 // Case is one operation of a counterexample with all its attempts and their classified answers.

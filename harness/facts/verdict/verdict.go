@@ -57,6 +57,7 @@ type Finding struct {
 	Cause      string        `json:"cause,omitempty"`      // a worse invariant that the same keys violate: both show one mistake, which is reported there
 
 	Routes   []string `json:"routes,omitempty"`   // of all violations, with "" for one that names none
+	PerRoute []int64 `json:"per_route,omitempty"` // the violations at each of those
 	Accepted string   `json:"accepted,omitempty"` // the reason that the target file gives
 	Warning  bool     `json:"warning,omitempty"`  // it is only a wrong answer, and the run is not strict
 

@@ -1,10 +1,12 @@
 package invariant
 
 import (
+	"slices"
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 )
 
 // endpoints sums a run up by what was asked. The zero value is empty and ready.
@@ -40,6 +42,41 @@ func (e *endpoints) begin(op int64) {
 	if place := e.ofOp.of(op); place >= 0 {
 		e.list[place].Operations++
 	}
+}
+
+// count adds a new key or an error of an operation to its endpoint.
+func (e *endpoints) count(op int64, isNewKey, isError bool) {
+	if place := e.ofOp.of(op); place >= 0 {
+		e.list[place].Keys += int64(ones(isNewKey))
+		e.list[place].Errors += int64(ones(isError))
+	}
+}
+
+// addHarms gives each protected route its doubled and its lost operations.
+func addHarms(rows []verdict.Endpoint, c contract.Contract, findings []verdict.Finding) {
+	for i := range rows {
+		row := &rows[i]
+		if route, stated := c.Route(row.Route); stated && route.Tier == contract.TierNone {
+			row.Keys = 0
+			continue
+		}
+		row.Doubled, row.Lost = violationsAt(row.Endpoint, "at-most-once", findings), violationsAt(row.Endpoint, "acked-durable", findings)
+	}
+}
+
+// violationsAt is nil if the check has no result, or if some of its violations name no route.
+func violationsAt(route, check string, findings []verdict.Finding) *int64 {
+	for _, f := range findings {
+		at := slices.Index(f.Routes, route)
+		switch {
+		case f.Invariant != check:
+		case at >= 0:
+			return &f.PerRoute[at]
+		case f.Status == result.Held, f.Status == result.Violated && f.Why == "" && !slices.Contains(f.Routes, ""):
+			return new(int64)
+		}
+	}
+	return nil
 }
 
 // table counts the attempts. Only answered attempts say how fast the server is.

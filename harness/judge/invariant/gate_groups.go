@@ -18,7 +18,7 @@ const (
 
 var generalGroups = []string{stats.All, Undisturbed, groupLost}
 
-// gateGroup is the group of a gate: a name such as "all", or a route and an answer.
+// gateGroup is the group of a gate: a name such as "all", a route, or a route and an answer.
 type gateGroup struct {
 	name   string
 	route  string
@@ -49,7 +49,7 @@ func (g gateGroup) has(s gateSample) bool {
 	case g.name == Undisturbed:
 		return !s.disturbed
 	}
-	return g.name == stats.All || s.route == g.route && s.answer == g.answer
+	return g.name == stats.All || s.route == g.route && (s.answer == g.answer || g.answer == "")
 }
 
 // expectsSuccess reports whether an attempt to a route would have been in the group if it had been executed.
@@ -57,7 +57,7 @@ func (g gateGroup) expectsSuccess(route string) bool {
 	if g.route == "" {
 		return g.name != groupLost
 	}
-	return g.route == route && (g.answer == contract.AnswerFresh || g.answer == contract.AnswerDone)
+	return g.route == route && (g.answer == "" || g.answer == contract.AnswerFresh || g.answer == contract.AnswerDone)
 }
 
 // CheckGroup refuses a group that no attempt can have under a contract; the error begins with the field's name.
@@ -69,7 +69,7 @@ func (g Gate) CheckGroup(c contract.Contract) error {
 	answers := answersOf(c)
 	route, answer := SplitGroup(g.Group)
 	// An answer is unclear only by its body, so no rule of the contract names it.
-	knownAnswer := slices.Contains(answers, answer) || answer == contract.AnswerUnclear
+	knownAnswer := slices.Contains(answers, answer) || answer == contract.AnswerUnclear || answer == ""
 	if slices.Contains(generalGroups, g.Group) || slices.Contains(routes, route) && knownAnswer {
 		return nil
 	}

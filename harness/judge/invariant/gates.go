@@ -14,7 +14,7 @@ import (
 
 // Gate is a latency limit as a scenario file writes it.
 type Gate struct {
-	Group    string        `yaml:"group"`    // all, undisturbed, or an endpoint and an answer, such as "order fresh"
+	Group    string        `yaml:"group"`    // all, undisturbed, an endpoint, or an endpoint and an answer, such as "order fresh"
 	Kind     stats.Kind    `yaml:"kind"`     // response or service; default response
 	Quantile float64       `yaml:"quantile"` // between 0 and 1: 0.95 for p95
 	Limit    time.Duration `yaml:"limit"`

@@ -7,6 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // refusedOperations finds the usual requests whose keys got nothing but refusals that no control has shown, such as a
@@ -66,10 +67,19 @@ func (t *totals) countRefusalsAsErrors(in Input) {
 		return
 	}
 	t.failures = failures{}
+	rowOf := map[int64]int{}
+	for o := range in.Operations {
+		if refused[o.ID] {
+			rowOf[o.ID] = slices.IndexFunc(t.table, func(row verdict.Endpoint) bool { return row.Route == o.Route })
+		}
+	}
 	for e := range in.Events {
 		if a := e.Attempt; a != nil {
 			ended, read := t.ending(a)
 			t.addFailure(a, ended, read, refused[a.Op])
+			if refused[a.Op] && rowOf[a.Op] >= 0 && !IsError(a, read) {
+				t.table[rowOf[a.Op]].Errors++
+			}
 		}
 	}
 }

@@ -16,6 +16,7 @@ type violation = verdict.Violation
 type checked struct {
 	harms   []string // of all violations, each once
 	routes  []string // likewise
+	perRoute []int64
 	mayFail bool     // one of them is more than a wrong answer
 
 	looked     int64
@@ -70,8 +71,9 @@ func (r *checked) addViolation(v violation) {
 		r.harms = append(r.harms, v.Harms)
 	}
 	if !slices.Contains(r.routes, v.Endpoint) {
-		r.routes = append(r.routes, v.Endpoint)
+		r.routes, r.perRoute = append(r.routes, v.Endpoint), append(r.perRoute, 0)
 	}
+	r.perRoute[slices.Index(r.routes, v.Endpoint)]++
 	if v.Key != "" {
 		r.keys = append(r.keys, maphash.Comparable(keySeed, name{key: v.Key, user: v.User, endpoint: v.Endpoint}))
 	}
@@ -118,7 +120,7 @@ func (r *checked) finish(f *verdict.Finding, partial string) {
 	f.Looked, f.Count, f.Violations, f.FirstNS = r.looked, r.count, r.violations, r.first
 	switch {
 	case r.count > 0:
-		f.Status, f.Why, f.Routes = result.Violated, r.doubt, r.routes
+		f.Status, f.Why, f.Routes, f.PerRoute = result.Violated, r.doubt, r.routes, r.perRoute
 		for i := range f.Violations {
 			f.Violations[i].OfAnswer = !r.mayFail && r.doubt == "" && partial == ""
 		}

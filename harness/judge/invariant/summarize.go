@@ -71,6 +71,7 @@ func (t *totals) fill(in Input, run *verdict.Run) {
 	run.Counts, run.Timeline, run.Endpoints, run.Cases = t.counts, t.slots, t.table, counterexampleOperations(in, run.Verdict)
 	run.Faults, run.Windows = t.faults, t.faultTable(run.Verdict)
 	t.countRefusalsAsErrors(in)
+	addHarms(run.Endpoints, in.Contract, run.Verdict.Findings)
 	run.Late, run.Failures = t.late, t.failures.table()
 	run.Recovery = nil // for readers of run.json from before it had windows
 	for _, w := range run.Windows {
@@ -252,6 +253,7 @@ func (t *totals) addAttempt(a *history.Attempt) {
 		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(read.Status), replica: int16(a.Replica), key: place, bad: isServerError(a) || read.Status >= 500,
 		endpoint: t.endpoints.ofOp.of(a.Op), late: a.SentNS - a.IntendedNS, timed: HasResponseTime(a) && !a.Settle,
 	})
+	t.endpoints.count(a.Op, place >= 0 && t.keys[place].first == forever, IsError(a, read))
 	if place >= 0 {
 		k := &t.keys[place]
 		t.counts.Keys += int64(ones(k.first == forever))

@@ -23,6 +23,7 @@ type Kept struct {
 	Redirect string         // a pattern for the page to which that leads, such as /orders/*; "" for none
 
 	Session   Session      // how it got its credentials
+	Prepared []Prepared // the ways to make what it needs anew, the most thorough one first
 	OwnServer bool         // it may have gone to a server that the command has started itself
 	Sight     replay.Sight // of the data of that server
 
@@ -56,6 +57,9 @@ type Kept struct {
 	others, losers []Request // later successes and refusals of its route
 }
 
+// Number is its place among all successes.
+func (k *Kept) Number() int { return k.heard.number }
+
 // Missed is a route of which no request was kept.
 type Missed struct {
 	Name, Why string
@@ -72,6 +76,7 @@ func (m Missed) HasSucceeded() bool { return !m.Failed && !m.Reads && m.Why != n
 type Recording struct {
 	Kept    []*Kept
 	Quiet   []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
+	Reads   []*Kept // the last success of some routes that only read. They have no state
 	Missed  []Missed
 	Steps   []flow.Step // each success whose changes were looked at
 	Heard   int         // requests of any kind

@@ -30,7 +30,9 @@ func (r *recorder) result() Recording {
 	}
 	out := r.Recording
 	out.Notes = r.upkeep.notes()
-	for _, k := range slices.Concat(out.Kept, out.Quiet) {
+	out.Reads = r.sessions.reads(r.changesStores)
+	for _, k := range slices.Concat(out.Kept, out.Quiet, out.Reads) {
+		k.Prepared = r.sessions.prepare(k.heard)
 		k.Senders = r.sendersNear(k)
 		k.Session = r.sessions.of(k.heard, r.changesStores)
 	}

@@ -25,6 +25,7 @@ type SessionStep struct {
 	Route   string
 	Cookies []string          // each as name=value
 	Values  map[string]string // by their places in the answer, as setup[].save names them
+	Makes   bool              // what an operation needs, and no session
 }
 
 const (
@@ -40,6 +41,7 @@ type exchange struct {
 	route  string
 	number int
 	uses   []origin
+	needs  map[string]origin // the ids in its request, by Value.key
 }
 
 // origin is the answer that first had a value. A cookie has no place.
@@ -52,6 +54,7 @@ type sessions struct {
 	heard   int
 	all     []*exchange
 	origins map[string]origin // by value
+	ids     map[string]origin // by Value.key; see noteIDs
 }
 
 // note returns nil for a request that has not succeeded.
@@ -60,14 +63,15 @@ func (s *sessions) note(route string, req Request, a answer) *exchange {
 		return nil
 	}
 	s.heard++
-	e := &exchange{Request: req, route: route, number: s.heard, uses: s.usedBy(req)}
+	e := &exchange{Request: req, route: route, number: s.heard, uses: s.usedBy(req), needs: s.neededBy(req)}
 	if len(s.all) == mostExchanges || len(req.Body) > largestStep {
 		return e
 	}
 	if s.origins == nil {
-		s.origins = map[string]origin{}
+		s.origins, s.ids = map[string]origin{}, map[string]origin{}
 	}
 	s.all = append(s.all, e)
+	s.noteIDs(e, a)
 	give := func(place, value string) {
 		_, known := s.origins[value]
 		fits := place == "" || len(value) >= shortestValue && len(value) <= largestStep && !bytes.Contains(req.Body, []byte(value))

@@ -18,7 +18,14 @@ func (o Options) addGates(s *scenarios.Scenario) {
 	if o.Ref == s.Name {
 		gate.Less = handlerDelay(*s, &o.Target)
 	}
-	if o.P99 != 0 {
+	switch {
+	case o.P99 != 0 && o.GateRoutes:
+		for _, name := range s.For(o.Target).Routes() {
+			if e, _ := o.Target.Endpoint(name); !e.IsRead() {
+				s.Gates = append(slices.Clip(s.Gates), invariant.Gate{Group: e.Name(), Kind: stats.Response, Quantile: 0.99, Limit: o.P99})
+			}
+		}
+	case o.P99 != 0:
 		others := slices.DeleteFunc(slices.Clone(s.Gates), func(g invariant.Gate) bool {
 			return g.Group == gate.Group && g.Kind == gate.Kind && g.Quantile == gate.Quantile
 		})
@@ -57,7 +64,7 @@ func (o Options) gateFlags() (flags []string) {
 // planForGates puts the lead-in phases that the gates need before the workload, and saves the scenario. Faults that
 // follow events need the first phase for themselves.
 func (r *run) planForGates(context.Context) error {
-	phases := leadIns(r.Scenario, &r.Target, r.pace)
+	phases := leadIns(r.Scenario, &r.Target, r.pace, r.Spread)
 	if len(phases) == 0 || r.onEvents {
 		return nil
 	}

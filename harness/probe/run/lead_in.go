@@ -27,7 +27,7 @@ const (
 
 // leadIns returns the phases that give each gate of a scenario enough samples. They send ordinary requests before the first
 // fault. No phase can ask for answers such as "in flight", so their gates get none.
-func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace) (phases []workload.Phase) {
+func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread bool) (phases []workload.Phase) {
 	for _, g := range slices.Concat(s.Gates, errorGateAsQuantile(s.MaxErrors)) {
 		route, answer := invariant.SplitGroup(g.Group)
 		endpoint, found := t.Endpoint(cmp.Or(route, contract.ServiceRoute))
@@ -47,6 +47,9 @@ func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace) (phase
 		}
 		keys := int(min(math.Ceil(wanted-expected), mostLeadInKeys))
 		added := []workload.Phase{leadIn(unusedName(s, "measure"), endpoint.Name(), keys, g.Limit+g.Less, handlerDelay(s, t))}
+		if spread && route == "" {
+			added[0].Mix = s.Workload.Phases[0].Mix
+		}
 		if answer == contract.AnswerReplay {
 			again := added[0]
 			again.Name, again.Shape, again.Of = unusedName(s, "measure-again"), "again", again.Name

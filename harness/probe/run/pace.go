@@ -79,7 +79,7 @@ func (r *run) namesPlan() bool {
 	if r.keepsKeys() {
 		return false
 	}
-	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.Again == ""
+	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.State == nil && r.Again == ""
 }
 
 // operationsBeforeFaults is how many of the first phase are sent until its faults strike at the latest. A kill by

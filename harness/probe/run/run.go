@@ -22,7 +22,7 @@ import (
 // verdict. If ctx ends early, the run is judged by the facts that exist, and the verdict says that the run was interrupted. An error means that there
 // is nothing to judge.
 func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Run, error) {
-	judged, _, err := On(ctx, Lender{Pool: pool.One(postgres)}, o)
+	judged, _, err := On(ctx, Lender{Pool: pool.One(postgres).For(o.State)}, o)
 	return judged, err
 }
 
@@ -54,6 +54,7 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 	}
 	stages := []func(context.Context) error{
 		r.planForGates, // adds requests if the scenario has too few for a percentile
+		r.fillStocks,   // that the requests would use up
 		r.setUp,        // sends the requests that log in, or create what the operations need
 		r.buildPlan,    // fixes every operation before the first one is sent
 		r.readBefore,   // environment, balances, and what the servers hold
@@ -104,6 +105,7 @@ func (r *run) calibrate(ctx context.Context) error {
 	return r.runStages(ctx, []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
+		r.checkRoutes,        // and so does one to each further route
 		r.learnAnswers,       // what a success looks like
 		r.runControls,        // what a fresh, a repeated and a refused request change
 		fit,                  // keys, clients and times for this pace
@@ -115,6 +117,7 @@ func (r *run) finalStages() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.checkRestarts, // after an interruption
 		r.awaitEffects,  // of queues, whose workers act after the answer
+		r.explainLogins, // that have replaced expired tokens
 		r.readAfter,     // what only running servers can tell
 		r.saveEvidence,  // stops the servers and reads the evidence
 	}
@@ -133,6 +136,9 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	r.lease, r.shared, r.observer, r.controls, r.started = s, s.Shared, s.Observer, s.Controls, started
 	if r.shared && len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
+	}
+	if o.lender.Known.Check == nil { // a test must see what a lost session does
+		r.bed.Logins = testbed.NewLogins(r.bed)
 	}
 	r.losing = fault.LoseData(o.Scenario.Faults)
 	salt := r.Salt

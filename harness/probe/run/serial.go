@@ -104,11 +104,13 @@ func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, er
 		if err := r.client.CheckTarget(ctx); err != nil {
 			return nil, err
 		}
-		if err := r.learnAnswers(ctx); err != nil {
+		if err := cmp.Or(r.checkRoutes(ctx), r.learnAnswers(ctx)); err != nil {
 			return nil, err
 		}
 		mirrored = r.controls.Mirror(ctx, controls.WithClient(r.client), of.controls)
 		r.controls.LearnRoutes(ctx, r.client, of.furtherRequests())
+		r.scarce, r.stocks = of.scarce, of.stocks
+		r.fill(ctx)
 	}
 	if err = r.setUp(ctx); !r.shared || len(r.Target.Setup) > 0 {
 		r.settle(ctx)
@@ -176,18 +178,14 @@ func (s serialSender) sendOptional(ctx context.Context, operations sortedOperati
 }
 
 // send sends an operation under a key.
-func (s serialSender) send(ctx context.Context, o history.Operation, key string) (service.Answer, error) {
+func (s serialSender) send(ctx context.Context, o history.Operation, key string) (a service.Answer, err error) {
 	endpoint, found := s.Target.Endpoint(o.Route)
 	if !found || o.User < 1 || int(o.User) > len(s.bed.Accounts.Users) {
 		return service.Answer{}, fmt.Errorf("request %d has no user that could send it again", o.ID)
 	}
-	sender := target.Sender{Key: o.Key, User: o.User}
-	s.sent[sender] = true
-	values := target.Values{Key: o.Key, Saved: s.bed.Saved(sender)}
+	s.sent[target.Sender{Key: o.Key, User: o.User}] = true
+	values := target.Values{Key: o.Key, Saved: s.bed.Saved(endpoint.Sender(o.Key, o.User))}
 	_, headers := s.Target.Sent(endpoint, target.Usual, key, values, s.bed.Accounts.Users[o.User-1].Headers)
-	for name, value := range o.Headers {
-		headers.Set(name, value)
-	}
 	if o.ContentType != "" {
 		headers.Set("Content-Type", o.ContentType)
 	}
@@ -200,5 +198,12 @@ func (s serialSender) send(ctx context.Context, o history.Operation, key string)
 		path, body = other.Replace(path), other.Replace(body)
 	}
 	urls := s.urls()
-	return s.client.Send(ctx, o.Method, strings.TrimSuffix(urls[int(o.ID)%len(urls)], "/")+path, []byte(body), headers)
+	s.bed.Logins.Send(ctx, o.User, func() int {
+		for name, value := range o.Headers {
+			headers.Set(name, s.bed.Logins.Current(value))
+		}
+		a, err = s.client.Send(ctx, o.Method, strings.TrimSuffix(urls[int(o.ID)%len(urls)], "/")+path, []byte(body), headers)
+		return a.Received.Status
+	})
+	return a, err
 }

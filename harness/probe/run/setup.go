@@ -1,6 +1,7 @@
 package run
 
 import (
+	"slices"
 	"context"
 	"fmt"
 
@@ -9,6 +10,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // setUp sends the setup requests for all keys of the plan. What they save is part of the plan.
@@ -25,11 +28,12 @@ func (r *run) setUp(ctx context.Context) error {
 		limit = rate.NewLimiter(rate.Limit(r.Limits.Rate), 1)
 	}
 	if r.Limits.Total > 0 {
-		users := map[int64]bool{}
+		users, forKeys := map[int64]bool{}, 0
 		for _, sender := range senders {
+			forKeys += len(r.Target.StepsOf(sender, target.SetupForKey))
 			users[sender.User] = true
 		}
-		wanted := int64(len(r.Target.Steps(target.SetupForRun)) + len(users)*len(r.Target.Steps(target.SetupForUser)) + len(senders)*len(r.Target.Steps(target.SetupForKey)))
+		wanted := int64(len(r.Target.Steps(target.SetupForRun)) + len(users)*len(r.Target.Steps(target.SetupForUser)) + forKeys)
 		if wanted >= r.Limits.Total {
 			return fmt.Errorf("%w: %s: setup: it takes %d requests for %d keys, and --max-total allows %d in all; raise --max-total, or save what you can for: user",
 				service.ErrTargetFile, r.Target.File(), wanted, len(senders), r.Limits.Total)
@@ -45,5 +49,31 @@ func (r *run) setUp(ctx context.Context) error {
 	for _, sender := range senders {
 		r.input.Saved[sender] = r.bed.Saved(sender)
 	}
+	return nil
+}
+
+// explainLogins follows traffic during which a user has logged in again. One more log-in shows which tables that has
+// changed. Those in which no control has worked are not compared.
+func (r *run) explainLogins(ctx context.Context) error {
+	if !r.bed.Logins.Renewed() || !r.observer.Active() {
+		return nil
+	}
+	traffic := r.ops.EndWindow(ctx)
+	r.bed.Logins.RenewAll(ctx)
+	logins := r.ops.EndWindow(ctx)
+	r.ops.Reopen(ctx, traffic)
+	var worked []string
+	for _, controls := range r.freshControls() {
+		for _, c := range slices.Concat(controls...) {
+			worked = append(worked, c.TableName())
+		}
+	}
+	r.observer.Update(func(f *effect.Facts) {
+		for _, c := range logins.Changes {
+			if !slices.Contains(worked, c.TableName()) {
+				f.Declared.NotCompared = schedule.AddNew(slices.Clip(f.Declared.NotCompared), c.TableName())
+			}
+		}
+	})
 	return nil
 }

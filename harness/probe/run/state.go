@@ -39,6 +39,9 @@ type run struct {
 	shared    bool           // the testbed goes back to the pool, whose calibration the run takes
 	deadlocks int64          // before the traffic
 	pace      scenarios.Pace // that the scenario was fitted to
+	scarce    []string // the routes that take from a stock which may not last
+	stocks []string // the places of those
+	mayRunOut bool // some of those could not be filled
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run
 	started   time.Time // of the testbed
@@ -83,6 +86,13 @@ func (o Options) newFacts() verdict.Run {
 		if flag.value != "" {
 			command = append(command, "--"+flag.name, Quote(flag.value))
 		}
+	}
+	routes := o.Routes
+	if several := o.Target.RouteNames(); several != nil && o.lender != nil && o.lender.Known.Check != nil {
+		routes = several[:1] // a test has a stage for each route
+	}
+	for _, route := range routes {
+		command = append(command, "--route", Quote(route))
 	}
 	if o.Replicas != 0 {
 		command = append(command, "--replicas", strconv.Itoa(o.Replicas))

@@ -118,11 +118,14 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		traces = ""
 	}
 	settle := r.Scenario.Settle
+	if !r.mayRunOut { // otherwise a refusal would be asked about for as long as any claim may last
+		settle.Within = max(settle.Within, r.contract.RecoveryAfterFault()+time.Second)
+	}
 	config := loadgen.Config{
-		Webhook: r.Target.Webhook, Request: r.pace.Request,
+		Webhook: r.Target.Webhook, Logins: r.bed.Logins, Request: r.pace.Request,
 		Plan: r.plan.Traffic(), Targets: r.urls(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
-		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.RecoveryAfterFault()+time.Second), Every: settle.Every},
+		Settle: loadgen.Settle{Within: settle.Within, Every: settle.Every},
 	}
 	var sent loadgen.Result
 	stopSpill := r.spill(ctx)

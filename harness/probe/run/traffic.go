@@ -42,6 +42,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if !r.observer.Active() {
 		return nil
 	}
+	r.noteRanOut(traffic.Changes)
 	traffic.Faultless = len(r.Scenario.Faults) == 0 && !r.Scenario.NeedsHold()
 	if r.observer.Facts().Spilled {
 		r.observer.Update(func(f *effect.Facts) { f.Traffic = &traffic })

@@ -21,6 +21,8 @@ type Mixture struct {
 	ClaimInside bool   // the transaction of the work claims the key
 	AuditKind   string // text, number or enum
 
+	TokensLast string // such as 3s: users log in, and their sessions are rows. With "" a header names them
+
 	Routes []Route
 	Names  map[string]string // of tables and columns, by their roles
 
@@ -69,13 +71,20 @@ func main() {
 	}
 	for _, route := range s.Routes {
 		http.HandleFunc("POST "+route.Pattern(), func(w http.ResponseWriter, r *http.Request) {
-			answer := s.handle(route, r)
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(answer.status)
-			_ = json.NewEncoder(w).Encode(answer.body) // the client may have given up
+			reply(w, s.asUser(r, func() answer { return s.handle(route, r) }))
 		})
 	}
+	http.HandleFunc("POST /login", func(w http.ResponseWriter, r *http.Request) { reply(w, s.logIn(r)) })
+	http.HandleFunc("GET /balance", func(w http.ResponseWriter, r *http.Request) {
+		reply(w, s.asUser(r, func() answer { return s.balance(r) }))
+	})
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))
+}
+
+func reply(w http.ResponseWriter, a answer) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(a.status)
+	_ = json.NewEncoder(w).Encode(a.body) // the client may have given up
 }
 
 func open(variable string) *pgxpool.Pool {

@@ -1,0 +1,51 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// checkRoutes takes each route out of the load whose new requests do not succeed. Such a run cannot pass.
+func (r *run) checkRoutes(ctx context.Context) error {
+	if !r.Spread || r.Target.Evidence.By == target.ByOperation || r.Share != nil { // shares must agree on their plan
+		return nil
+	}
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
+	for _, name := range r.Scenario.Routes() {
+		e, _ := r.Target.Endpoint(name)
+		if e.Name() == main.Name() || e.UsesPosition() {
+			continue
+		}
+		why, err := r.checkRoute(ctx, e)
+		if err != nil {
+			return err
+		}
+		if why != "" {
+			r.Scenario = r.Scenario.Without(name)
+			r.facts.Doubts = append(r.facts.Doubts, NoLoad(name, why))
+		}
+	}
+	r.input.Spec = r.Scenario.Workload
+	return r.saveScenario()
+}
+
+// checkRoute sends two requests, since some work only once.
+func (r *run) checkRoute(ctx context.Context, e *target.Endpoint) (why string, err error) {
+	for n, urls := 0, r.urls(); n < 2 && why == "" && err == nil; n++ {
+		why, err = r.client.CheckEndpoint(ctx, urls[n%len(urls)], e)
+	}
+	if errors.Is(err, service.ErrTargetFile) { // its setup was refused
+		return err.Error(), nil
+	}
+	return why, err
+}
+
+// NoLoad is the doubt about a protected route that a run has left out.
+func NoLoad(route, why string) string {
+	return fmt.Sprintf("%s got no load: %s. If it needs none, write untested: [%q]", route, why, route)
+}

@@ -1,12 +1,12 @@
 package stages
 
 import (
-	"os"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
@@ -22,6 +23,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/target/habit"
 )
 
 // This file records, and finds out by experiment which routes work together on which recorded data.
@@ -36,17 +38,19 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 	if err != nil {
 		return nil, nil, err
 	}
-	defer func() { failed = s.o.Target.Redactor().Error(errors.Join(failed, on.pool.Empty(ctx), on.postgres.Close())) }()
+	defer func() {
+		failed = s.o.Target.Redactor().Error(errors.Join(failed, on.pool.Empty(ctx), on.postgres.Close()))
+	}()
 	rec := &recorder{setup: s, user: &dialog{setup: s}, clock: &clock{began: time.Now()}, on: on}
 	all, err := rec.routes(ctx, private)
 	if err != nil {
 		return nil, nil, err
 	}
 	chosen, _, err := choose(o, all)
-	if err != nil {
+	if err = cmp.Or(err, on.pool.Empty(ctx)); err != nil { // without the seal, it may have the port
 		return nil, nil, err
 	}
-	x := loadSearch{o: s.o, on: on}
+	x := loadSearch{o: s.o, on: on, private: private}
 	if x.file, err = specfile.Read(o.File); err != nil {
 		return nil, nil, err
 	}
@@ -60,14 +64,14 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		case !r.hasKey && !r.signed && !r.In(o.Target.MustNotRepeat):
 			keyless = append(keyless, r.Name)
 		default:
-			open = append(open, x.withWays(r, private))
+			open = append(open, x.withWays(r))
 		}
 	}
 	if len(keyless) > 0 {
 		o.tell("No key, so no load: " + strings.Join(keyless, ", ") + ".")
 	}
 	for _, k := range rec.reads {
-		x.reads = append(x.reads, x.withWays(&route{Route: combined.Route{Name: k.Name}, kept: k}, private))
+		x.reads = append(x.reads, x.withWays(&route{Route: combined.Route{Name: k.Name}, kept: k}))
 	}
 	for len(open) > 0 { // each round ends the search of the route whose data it has
 		last := slices.MaxFunc(open, func(a, b *loadRoute) int { return a.kept.Number() - b.kept.Number() })
@@ -92,20 +96,21 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 
 // loadSearch has what the rounds of that experiment share.
 type loadSearch struct {
-	o     Options
-	on    *resources
-	file  []byte
-	reads []*loadRoute // that no load has yet
-	ids   []string
+	o       Options
+	on      *resources
+	file    []byte
+	private string       // a folder
+	reads   []*loadRoute // that no load has yet
+	ids     []string
 }
 
-func (x *loadSearch) withWays(r *route, private string) *loadRoute {
+func (x *loadSearch) withWays(r *route) *loadRoute {
 	id := fmt.Sprintf("%.32s", strings.Trim(notInFolders.ReplaceAllString(strings.ToLower(r.Name), "-"), "-"))
 	if slices.Contains(x.ids, id) {
 		id += fmt.Sprint("-", len(x.ids))
 	}
 	x.ids = append(x.ids, id)
-	w := requestWriter{kept: r.kept, describe: x.o.Describe, private: private}
+	w := requestWriter{kept: r.kept, describe: x.o.Describe, private: x.private}
 	return &loadRoute{route: r, id: id, ways: w.loadWays(), why: "its request cannot be sent again"}
 }
 
@@ -133,10 +138,14 @@ func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess 
 	}
 	all, _ = all.With(target.Settings{}, "") // it asks for no option
 	options := pool.TrafficOptions(all)
-	options.Dir = filepath.Join(x.o.Out, filepath.Dir(recordLog), "load")
-	if err := os.MkdirAll(options.Dir, 0o755); err != nil {
+	logs := filepath.Join(x.o.Out, filepath.Dir(recordLog), "load")
+	if options.Dir, err = os.MkdirTemp(x.private, "logs-"); err != nil {
 		return load, nil, err
 	}
+	defer func() {
+		failed = redact.Reword(all.Redactor().Error(failed), strings.NewReplacer(options.Dir, logs).Replace)
+		failed = errors.Join(failed, os.MkdirAll(logs, 0o755), redact.CopyLogs(all.Redactor(), options.Dir, logs))
+	}()
 	s, err := pool.One(x.on.postgres).For(first.state).Serve(ctx, pool.Traffic{Target: all, Dir: options.Dir, Own: true, Options: &options})
 	if err != nil {
 		return load, nil, err
@@ -176,6 +185,7 @@ func (x *loadSearch) group(of *loadRoute, endpoints map[string]writtenEndpoint, 
 		return target.Target{}, err
 	}
 	t := groups[0]
+	habit.PassPort(x.o.Target, t)
 	t.Start.Env = maps.Collect(maps.All(t.Start.Env))
 	for _, s := range of.replays[0].settings {
 		t.Start.Env[s.Name] = s.Value
@@ -201,7 +211,7 @@ func (r *loadRoute) findWay(ctx context.Context, s *pool.Session) string {
 			return e.Name()
 		}
 		if n == 0 {
-			r.why = why
+			r.why = s.Client.Target.Redactor().Text(why)
 		}
 	}
 	return ""

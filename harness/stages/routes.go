@@ -25,7 +25,7 @@ type route struct {
 	session record.Session  // that its test makes anew, and that its rivals use too; nil for none
 	state   *userdata.State // nil for an endpoint
 	signed  bool
-	hasKey  bool // of a recorded one
+	hasKey  bool                                 // of a recorded one
 	twice   []flow.Twice                         // see probe.Route
 	others  func(yield func(target.Target) bool) // further recorded requests; nil for none
 	// mayBeIdle says that it has shown no change, and that neither a key nor its answer promises one.

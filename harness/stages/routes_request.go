@@ -68,7 +68,9 @@ func (w requestWriter) rewrite(fields string, session record.Session) (string, e
 		if err != nil {
 			return "", err
 		}
-		var own struct{ Key struct{ In, Name, Format string } }
+		var own struct {
+			Key struct{ In, Name, Format string }
+		}
 		if _ = yaml.Unmarshal([]byte(text), &own); step.Makes && own.Key.In == "header" { // it was read before
 			r.Headers = maps.Collect(maps.All(r.Headers))
 			if r.Headers[own.Key.Name] = "{{key}}"; own.Key.Format == string(target.KeyQuoted) {

@@ -57,7 +57,7 @@ type Endpoint struct {
 	Setup    []SetupStep     `yaml:"setup"`    // replaces the file's requests with the same for, and those that save the same names
 
 	name   string
-	setup  string // see Sender
+	setup  string   // see Sender
 	known  []string // placeholders
 	loaded time.Time
 	path   template

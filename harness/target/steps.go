@@ -1,8 +1,8 @@
 package target
 
 import (
-	"crypto/sha256"
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"net/http"

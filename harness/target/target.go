@@ -124,10 +124,10 @@ type Target struct {
 	usesSQLite    bool
 	sqliteFiles   []string // see DatabaseFiles
 	tracesItself  bool
-	route, origin string   // see ForRoute; "" for a whole file
-	declared      []string // the names of all endpoints of the file, the main one first
+	route, origin string           // see ForRoute; "" for a whole file
+	declared      []string         // the names of all endpoints of the file, the main one first
 	setups        map[string][]int // the places in Setup, by Sender.Setup; nil if all endpoints have all steps
-	settings      Settings // what the scenario asks of the server; see With
+	settings      Settings         // what the scenario asks of the server; see With
 	variant       string
 
 	variables *variables.Set // nil for a target without a file

@@ -73,7 +73,7 @@ type Options struct {
 type Testbed struct {
 	Target     target.Target
 	Accounts   target.Accounts
-	Logins *Logins // nil if no token is renewed
+	Logins     *Logins // nil if no token is renewed
 	Database   Database
 	Provider   *payment.Provider // nil if the target calls none
 	Bouncer    *postgres.Bouncer // nil if the scenario does not want one

@@ -129,7 +129,7 @@ type reportPage struct {
 	Series, Rare []stats.Summary // of the latency table: the important ones, and the rest
 	Clipped      int64           // latencies that the histograms could not hold
 	Endpoints    []endpointRow
-	Routes []model.RouteRow
+	Routes       []model.RouteRow
 	Failures     model.FailureTable
 	Baseline     *model.BaselineTable
 }

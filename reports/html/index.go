@@ -22,7 +22,7 @@ type indexPage struct {
 	PageHead
 	First    pageHeader
 	Items    []indexItem
-	Routes []model.RouteRow
+	Routes   []model.RouteRow
 	Baseline *model.BaselineTable
 }
 

@@ -1,18 +1,18 @@
 package suite
 
 import (
-	"strings"
-	"regexp"
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/scenarios"
-	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/facts/contract"
 )
 
 // counterparts are the general scenarios that stand in for scenarios of the bundled server. Most services keep their
@@ -42,7 +42,9 @@ func suiteFor(name string, t target.Target) ([]scenarios.Scenario, error) {
 		return suite, nil
 	}
 	general, err := scenarios.General(t)
-	isLeftOut := func(s scenarios.Scenario) bool { return !slices.Contains(furtherOutages, s.Name) || s.CheckTarget(t) != nil }
+	isLeftOut := func(s scenarios.Scenario) bool {
+		return !slices.Contains(furtherOutages, s.Name) || s.CheckTarget(t) != nil
+	}
 	return append(suite, slices.DeleteFunc(general, isLeftOut)...), err
 }
 

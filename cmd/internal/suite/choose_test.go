@@ -1,19 +1,19 @@
 package suite
 
 import (
-	"time"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/target/orderserver"
-	"github.com/idemstorm/idemstorm/harness/stages"
 )
 
 // Scripts read the folders of these scenarios, so a service keeps each one that it can run.

@@ -31,7 +31,7 @@ type Options struct {
 	Pace                           *scenarios.Pace
 	Gates                          Gates
 	Queue, Share                   string
-	Routes []string
+	Routes                         []string
 
 	Out, JUnit, Metrics, Baseline string
 	Quiet, Verbose, JSON          bool

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/resultdir"
 	"github.com/idemstorm/idemstorm/cmd/internal/seed"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
+	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -24,7 +25,6 @@ import (
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/target/zoo"
-	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 )
 
 // Run runs the chosen scenarios one after another on one PostgreSQL server.

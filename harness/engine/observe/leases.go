@@ -1,9 +1,9 @@
 package observe
 
 import (
-	"errors"
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"time"
 

@@ -94,4 +94,3 @@ func amountOf(d delta.Delta) float64 {
 	amount, _ := by.Float64()
 	return amount
 }
-

@@ -18,18 +18,18 @@ func TestALimitOnARegressionDecidesTheComparison(t *testing.T) {
 		change          func(*verdict.Run)
 		want            int
 	}{
-		"the same":                  {5000, usual, 10, new(0.3), new(0.05), whole, verdict.ExitHeld},
-		"three times as slow":       {5000, 3 * usual, 10, new(0.3), nil, whole, verdict.ExitGate},
-		"which the limit allows":    {5000, 3 * usual, 10, new(3.0), nil, whole, verdict.ExitHeld},
-		"slower within the noise":   {5000, usual * 14 / 10, 10, new(0.1), nil, whole, verdict.ExitInconclusive},
+		"the same":                    {5000, usual, 10, new(0.3), new(0.05), whole, verdict.ExitHeld},
+		"three times as slow":         {5000, 3 * usual, 10, new(0.3), nil, whole, verdict.ExitGate},
+		"which the limit allows":      {5000, 3 * usual, 10, new(3.0), nil, whole, verdict.ExitHeld},
+		"slower within the noise":     {5000, usual * 14 / 10, 10, new(0.1), nil, whole, verdict.ExitInconclusive},
 		"slower, and too few for p99": {100, 4 * usual, 10, new(0.6), nil, whole, verdict.ExitGate},
-		"too few samples":           {100, usual, 10, new(0.3), nil, whole, verdict.ExitInconclusive},
-		"half the throughput":       {5000, usual, 20, nil, new(0.05), whole, verdict.ExitGate},
-		"less, within the noise":    {5000, usual, 12, nil, new(0.05), whole, verdict.ExitInconclusive},
-		"a failure beside a doubt":  {100, usual, 20, new(0.3), new(0.05), whole, verdict.ExitGate},
-		"sent late":                 {5000, usual, 10, new(0.3), nil, func(r *verdict.Run) { r.Late = []string{"late"} }, verdict.ExitInconclusive},
-		"stopped early":             {5000, usual, 10, new(0.3), nil, func(r *verdict.Run) { r.Verdict.Doubts = []string{"stopped"} }, verdict.ExitInconclusive},
-		"interrupted, and no limit": {5000, usual, 10, nil, nil, func(r *verdict.Run) { r.Verdict.Interrupted = true }, verdict.ExitInconclusive},
+		"too few samples":             {100, usual, 10, new(0.3), nil, whole, verdict.ExitInconclusive},
+		"half the throughput":         {5000, usual, 20, nil, new(0.05), whole, verdict.ExitGate},
+		"less, within the noise":      {5000, usual, 12, nil, new(0.05), whole, verdict.ExitInconclusive},
+		"a failure beside a doubt":    {100, usual, 20, new(0.3), new(0.05), whole, verdict.ExitGate},
+		"sent late":                   {5000, usual, 10, new(0.3), nil, func(r *verdict.Run) { r.Late = []string{"late"} }, verdict.ExitInconclusive},
+		"stopped early":               {5000, usual, 10, new(0.3), nil, func(r *verdict.Run) { r.Verdict.Doubts = []string{"stopped"} }, verdict.ExitInconclusive},
+		"interrupted, and no limit":   {5000, usual, 10, nil, nil, func(r *verdict.Run) { r.Verdict.Interrupted = true }, verdict.ExitInconclusive},
 	} {
 		a, b := side("a", result.Held, latencies(1, 5000, usual)), side("b", result.Held, latencies(2, c.samples, c.median))
 		a.Run.Took, b.Run.Took = 10*time.Second, c.took*time.Second

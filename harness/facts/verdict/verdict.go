@@ -56,10 +56,10 @@ type Finding struct {
 	Violations []Violation   `json:"violations,omitempty"` // at most MaxViolations of them, smallest first
 	Cause      string        `json:"cause,omitempty"`      // a worse invariant that the same keys violate: both show one mistake, which is reported there
 
-	Routes   []string `json:"routes,omitempty"`   // of all violations, with "" for one that names none
-	PerRoute []int64 `json:"per_route,omitempty"` // the violations at each of those
-	Accepted string   `json:"accepted,omitempty"` // the reason that the target file gives
-	Warning  bool     `json:"warning,omitempty"`  // it is only a wrong answer, and the run is not strict
+	Routes   []string `json:"routes,omitempty"`    // of all violations, with "" for one that names none
+	PerRoute []int64  `json:"per_route,omitempty"` // the violations at each of those
+	Accepted string   `json:"accepted,omitempty"`  // the reason that the target file gives
+	Warning  bool     `json:"warning,omitempty"`   // it is only a wrong answer, and the run is not strict
 
 	Faults []FaultCounts `json:"faults,omitempty"` // for each fault of the run, of invariants that faults can break
 }

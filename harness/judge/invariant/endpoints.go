@@ -2,11 +2,12 @@ package invariant
 
 import (
 	"slices"
+
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // endpoints sums a run up by what was asked. The zero value is empty and ready.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
-	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // refusedOperations finds the usual requests whose keys got nothing but refusals that no control has shown, such as a

@@ -14,10 +14,10 @@ type violation = verdict.Violation
 
 // checked is what one invariant has looked at and found.
 type checked struct {
-	harms   []string // of all violations, each once
-	routes  []string // likewise
+	harms    []string // of all violations, each once
+	routes   []string // likewise
 	perRoute []int64
-	mayFail bool     // one of them is more than a wrong answer
+	mayFail  bool // one of them is more than a wrong answer
 
 	looked     int64
 	count      int64

@@ -23,7 +23,7 @@ type Kept struct {
 	Redirect string         // a pattern for the page to which that leads, such as /orders/*; "" for none
 
 	Session   Session      // how it got its credentials
-	Prepared []Prepared // the ways to make what it needs anew, the most thorough one first
+	Prepared  []Prepared   // the ways to make what it needs anew, the most thorough one first
 	OwnServer bool         // it may have gone to a server that the command has started itself
 	Sight     replay.Sight // of the data of that server
 

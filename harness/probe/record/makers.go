@@ -85,7 +85,9 @@ func (s *sessions) prepare(last *exchange) (ways []Prepared) {
 	for _, keys := range append(choices, nil) {
 		for _, deep := range []bool{true, false} {
 			way := s.withMakers(last, keys, deep)
-			isSame := func(p Prepared) bool { return len(p.Steps) == len(way.Steps) && p.Path == way.Path && bytes.Equal(p.Body, way.Body) }
+			isSame := func(p Prepared) bool {
+				return len(p.Steps) == len(way.Steps) && p.Path == way.Path && bytes.Equal(p.Body, way.Body)
+			}
 			if len(way.Steps) <= mostMakers && !slices.ContainsFunc(ways, isSame) {
 				ways = append(ways, way)
 			}
@@ -133,7 +135,9 @@ func (s *sessions) withMakers(last *exchange, keys []string, deep bool) Prepared
 				step.Values[o.place] = standIn
 			}
 		}
-		isRetry := func(earlier SessionStep) bool { return earlier.Path == step.Path && bytes.Equal(earlier.Body, step.Body) }
+		isRetry := func(earlier SessionStep) bool {
+			return earlier.Path == step.Path && bytes.Equal(earlier.Body, step.Body)
+		}
 		if len(step.Values) > 0 || !slices.ContainsFunc(way.Steps, isRetry) {
 			way.Steps = append(way.Steps, step)
 		}

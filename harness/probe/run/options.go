@@ -19,8 +19,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/scenarios"
 	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // Names of the files in a run directory, beside the logs of the servers.
@@ -62,10 +62,10 @@ type Options struct {
 	Doubts   []string        // why the caller doubts the verdict; with any, it is never held
 	Progress Progress        // nil shows nothing
 
-	State *userdata.State // with which the stores begin; nil for the data of the target file
-	Routes     []string // as --route names them, in the command that repeats the run; nil for all
-	Spread     bool     // the harness has chosen its routes and its number of keys, and not the user
-	GateRoutes bool     // P99 holds for each protected route
+	State      *userdata.State // with which the stores begin; nil for the data of the target file
+	Routes     []string        // as --route names them, in the command that repeats the run; nil for all
+	Spread     bool            // the harness has chosen its routes and its number of keys, and not the user
+	GateRoutes bool            // P99 holds for each protected route
 
 	Terms     result.Terms
 	Strict    bool          // the command that repeats the run must say so

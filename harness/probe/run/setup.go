@@ -1,17 +1,17 @@
 package run
 
 import (
-	"slices"
 	"context"
 	"fmt"
+	"slices"
 
 	"golang.org/x/time/rate"
 
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // setUp sends the setup requests for all keys of the plan. What they save is part of the plan.

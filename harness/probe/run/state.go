@@ -39,9 +39,9 @@ type run struct {
 	shared    bool           // the testbed goes back to the pool, whose calibration the run takes
 	deadlocks int64          // before the traffic
 	pace      scenarios.Pace // that the scenario was fitted to
-	scarce    []string // the routes that take from a stock which may not last
-	stocks []string // the places of those
-	mayRunOut bool // some of those could not be filled
+	scarce    []string       // the routes that take from a stock which may not last
+	stocks    []string       // the places of those
+	mayRunOut bool           // some of those could not be filled
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run
 	started   time.Time // of the testbed

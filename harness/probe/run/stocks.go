@@ -9,10 +9,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 )
 
 // This file keeps a balance or a stock from running out under load that the user has not measured out.

@@ -16,7 +16,7 @@ import (
 // NamesNoRoutes reports whether the scenario leaves it to the target where its requests go.
 func (s Scenario) NamesNoRoutes(t target.Target) bool {
 	return !slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool {
-		isGeneral := s.builtIn && (len(ph.Mix) == 0 || ph.Mix[contract.ServiceRoute] > 0)
+		isGeneral := s.builtIn && (len(ph.Mix) == 0 || ph.Mix[contract.ServiceRoute] > 0 || len(t.AllEndpoints()) == 1)
 		return !isGeneral && !s.isMixOfOtherServer(ph.Mix, t)
 	})
 }

@@ -65,7 +65,7 @@ func addHarms(rows []verdict.Endpoint, c contract.Contract, findings []verdict.F
 	}
 }
 
-// violationsAt is nil if the check has no result, or if some of its violations name no route.
+// violationsAt is nil if the check has no result, or if some of its violations name no route or no key.
 func violationsAt(route, check string, findings []verdict.Finding) *int64 {
 	for _, f := range findings {
 		at := slices.Index(f.Routes, route)
@@ -73,7 +73,8 @@ func violationsAt(route, check string, findings []verdict.Finding) *int64 {
 		case f.Invariant != check:
 		case at >= 0:
 			return &f.PerRoute[at]
-		case f.Status == result.Held, f.Status == result.Violated && f.Why == "" && !slices.Contains(f.Routes, ""):
+		case f.Status == result.Held, f.Status == result.Violated && f.Why == "" && !slices.Contains(f.Routes, "") &&
+			!slices.ContainsFunc(f.Violations, func(v violation) bool { return v.Key == "" }):
 			return new(int64)
 		}
 	}

@@ -134,8 +134,8 @@ func TestAnErrorThatARequestProvokesIsNotCounted(t *testing.T) {
 func TestAnUnknownGroupIsRefusedWithTheKnownOnes(t *testing.T) {
 	c := newStory().in.Contract
 	for group, known := range map[string]bool{
-		"all": true, "undisturbed": true, "lost": true, "order fresh": true, "checkout in-flight": true,
-		"order frsh": false, "ordr fresh": false, "order": false, "order done": false, " ": false,
+		"all": true, "undisturbed": true, "lost": true, "order fresh": true, "checkout in-flight": true, "order": true,
+		"order frsh": false, "ordr fresh": false, "ordr": false, "order done": false, " ": false,
 	} {
 		err := Gate{Group: group}.CheckGroup(c)
 		if known != (err == nil) {

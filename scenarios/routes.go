@@ -63,7 +63,8 @@ func HasLoad(t target.Target) bool {
 }
 
 func needsLoad(t target.Target, e target.Endpoint) bool {
-	return e.IsProtected() && !slices.Contains(t.Untested, e.Name())
+	mayRepeat := t.Key.In == target.KeyInNone && !t.Webhook.Active() && !t.IsFirstRoute(e.Name()) && !slices.Contains(t.MustNotRepeat, e.Name())
+	return e.IsProtected() && !slices.Contains(t.Untested, e.Name()) && (!mayRepeat || t.Record != "") // a recording has left those out
 }
 
 // Without takes a route out of all mixes that have another one.

@@ -82,3 +82,6 @@ func (t *Target) addSetup(name string, steps []SetupStep) string {
 	t.setups[name] = places
 	return name
 }
+
+// IsFirstRoute reports whether an endpoint is the main one of the whole file.
+func (t Target) IsFirstRoute(name string) bool { return len(t.declared) > 0 && t.declared[0] == name }

@@ -54,7 +54,8 @@ type namedScenario struct {
 	ref    string
 	unfit  error // why the target cannot run this scenario of a suite; nil if it can
 	load   stages.Load
-	spread bool // it names no routes itself
+	spread bool   // it names no routes itself
+	beside string // the routes of its load, if the scenario has also run on an earlier one
 }
 
 // findNamed reads the scenarios on the command line.
@@ -143,7 +144,7 @@ func (f Options) place(c namedScenario, loads []stages.Load, i int) (_ namedScen
 	if c.spread {
 		if c.Scenario, wanted = c.Over(t), i == 0 || scenarios.HasLoad(t); i > 0 {
 			main, _ := t.Endpoint(contract.ServiceRoute)
-			c.Name = fmt.Sprintf("%.64s", c.Name+"-"+notInNames.ReplaceAllString(strings.ToLower(main.Name()), "-"))
+			c.beside, c.Name = strings.Join(c.load.Routes, ", "), fmt.Sprintf("%.64s", c.Name+"-"+notInNames.ReplaceAllString(strings.ToLower(main.Name()), "-"))
 		}
 	} else {
 		wanted, c.unfit = i == ownLoad(c.Scenario, loads), checkTogether(c.Scenario, loads)

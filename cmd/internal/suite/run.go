@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
@@ -161,6 +163,9 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: p99, MaxErrors: f.Gates.maxErrors,
 		})
+		if c.beside != "" && f.part == nil && errors.Is(err, service.ErrTargetFile) { // the other routes keep their verdicts
+			run, err = f.notRun(c, c.beside+" got no load: "+err.Error()), os.RemoveAll(filepath.Join(out.dir, c.Name))
+		}
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)
 		}

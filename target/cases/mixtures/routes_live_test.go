@@ -72,7 +72,7 @@ func TestABuiltInScenarioLoadsEachRoute(t *testing.T) {
 }
 
 func TestARouteWithoutLoadKeepsTheRunFromPassing(t *testing.T) {
-	dir := shop(t, build(t), "", written+"  gone: {path: /nowhere, body: {}}\n")
-	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 5, "gone got no load", "404")
+	dir := shop(t, build(t), "", written+"  gone: {path: /nowhere, body: {}}\n  hook: {path: /events, key: {header: Event-Id}}\n")
+	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 5, "gone got no load", "hook got no load", "404")
 	cases.Run(t, dir, nil, "idemstorm", "run", "race", "--route", "buy").Expect(t, 0)
 }

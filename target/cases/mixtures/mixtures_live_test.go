@@ -79,9 +79,9 @@ workload:
 invariants: [at-most-once, acked-durable]
 `)
 	cases.Run(t, dir, nil, "idemstorm", "run", "mixture.yaml", "--out", "out").Expect(t, 0, "5,100 keys")
-	cases.Run(t, dir, nil, "idemstorm", "check", "out").Expect(t, 0)
+	cases.Run(t, dir, nil, "idemstorm", "check", "out/long").Expect(t, 0)
 	must(t, os.Truncate(filepath.Join(dir, "out", "long", "changes.jsonl.gz"), 1000))
-	cases.Run(t, dir, nil, "idemstorm", "check", "out").Expect(t, 5, "changes.jsonl.gz is cut off")
+	cases.Run(t, dir, nil, "idemstorm", "check", "out/long").Expect(t, 5, "changes.jsonl.gz is cut off")
 }
 
 func build(t *testing.T) (program string) {

@@ -66,7 +66,7 @@ func TestABuiltInScenarioLoadsEachRoute(t *testing.T) {
 			got := cases.Run(t, shop(t, program, "", requests), nil, "idemstorm", "run", "steady", "--duration", "6s", "--rate", "60", "--max-errors", "5%")
 			got.Expect(t, 0, "POST /orders", "POST /cancellations/", "GET /balance")
 			got = cases.Run(t, shop(t, program, "unguarded", requests), nil, "idemstorm", "run", "race")
-			got.Expect(t, 1, "Where        POST /cancellations/")
+			got.Expect(t, 1, "On POST /cancellations/")
 		})
 	}
 }

@@ -139,9 +139,9 @@ func differingPaths(a, b values) []path {
 	return slices.DeleteFunc(both.Paths(), func(at path) bool { return at.Element || a.Text(at) == b.Text(at) })
 }
 
-// addDeniedWork reports the executions that no answer permits. It names new rows before amounts.
+// addDeniedWork reports the executions that no answer permits. It names new rows of the work before amounts.
 func (c *comparer) addDeniedWork(main []aspect, surplus int) {
-	a := main[max(0, slices.IndexFunc(main, func(a aspect) bool { return a.quantity == added }))]
+	a := main[max(0, slices.IndexFunc(main, func(a aspect) bool { return a.quantity == added && !c.rules.isAudit(a.Table) }))]
 	told, words := c.got.Told, c.declared.Words()
 	d := c.describer.newDifference(a, Refusal, c.got.of(a))
 	d.Class, d.More, d.Main = Effect, true, true

@@ -62,7 +62,7 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 	}
 	body = string(o.Body)
 	switch {
-	case body == "":
+	case body == "" && !b.contract.Traced:
 		return append(out, same(*o, "byte for byte", body))
 	case !object:
 		return append(out, other(*o, "empty", ""), same(*o, "byte for byte", body))
@@ -72,11 +72,11 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 		out = append(out, same(*o, "string escapes", body[:at[4]]+fmt.Sprintf(`\u%04X`, letter)+body[at[5]:]))
 	}
 	out = append(out, other(*o, "one member more", withMember(body, "note", "1")))
-	return append(out, objectVariants(*o)...)
+	return append(out, b.objectVariants(*o)...)
 }
 
 // objectVariants are those that any JSON object has.
-func objectVariants(o history.Operation) []history.Operation {
+func (b *builder) objectVariants(o history.Operation) []history.Operation {
 	body := string(o.Body)
 	variants := []history.Operation{
 		same(o, "byte for byte", body),
@@ -88,7 +88,8 @@ func objectVariants(o history.Operation) []history.Operation {
 		other(o, "null", "null"),
 		other(o, "array", "["+body+"]"),
 	}
-	isEmpty := strings.Join(strings.Fields(body), "") == "{}" // then these ask for nothing else
+	// Beside an empty object these ask for nothing else, unless the service hashes its bytes as the bundled one does.
+	isEmpty := strings.Join(strings.Fields(body), "") == "{}" && !b.contract.Traced
 	return slices.DeleteFunc(variants, func(v history.Operation) bool { return isEmpty && (len(v.Body) == 0 || string(v.Body) == "null") })
 }
 

@@ -35,7 +35,7 @@ cases:
     then:
       - {run: idemstorm check out, exit: 0, says: No harm found}
   - name: run and explore weigh that error as test does
-    with: {route: /join}
+    with: {route: /join, key: "key: {in: header}"}
     run: idemstorm run race
     exit: 0
     says: ["! ", --strict]

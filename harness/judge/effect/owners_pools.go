@@ -116,6 +116,9 @@ func (j *judging) besideSettled(p *part, list []Difference) []Difference {
 			a.quantity = amount
 		}
 		settled := times(&p.controls.fresh[0].of(a).net, all-p.expected.Least)
+		if settled.Sign() == 0 { // its own words are right
+			continue
+		}
 		found := mismatch{got: seen.Add(seen, settled), want: expected.Add(expected, settled)}
 		list[i].Seen, list[i].Expected = show(found.got), show(found.want)
 		if d.Sum {

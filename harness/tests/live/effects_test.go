@@ -179,7 +179,7 @@ const (
 func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ sql, run, crash string }{
-		"a date":    {extendSQL, "moved plans.ends_at by", "plans.ends_at was changed 1 more time"},
+		"a date":    {extendSQL, "plans.ends_at was changed", "plans.ends_at was changed 1 more time"},
 		"a text":    {pointsSQL, "changed plans.points by", "plans.points changed by 5, but one execution changes it by 2.5"},
 		"JSON":      {coinsSQL, "rows of plans.wallet.coins", "plans.wallet.coins is not in the rows"},
 		"a new row": {"INSERT INTO invoices VALUES (@key, 40) ON CONFLICT (key) DO UPDATE SET total = invoices.total + 40", "changed invoices.total by", "invoices.total changed by 80, but one execution changes it by 40"},

@@ -34,8 +34,8 @@ cases:
     says: ["! POST /join", always answered 500, --strict, No harm found]
     then:
       - {run: idemstorm check out, exit: 0, says: No harm found}
-  - name: run and explore weigh that error as test does
-    with: {route: /join, key: "key: {in: header}"}
+  - name: run and explore weigh such an error as test does
+    with: {route: /join-once, key: "key: {in: header}"}
     run: idemstorm run race
     exit: 0
     says: ["! ", --strict]

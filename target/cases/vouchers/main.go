@@ -18,7 +18,7 @@ var db *pgxpool.Pool
 const (
 	spend  = "UPDATE vouchers SET spent_at = now() WHERE code = 'WINTER' AND spent_at IS NULL"
 	credit = "INSERT INTO credits (cents) VALUES (500)"
-	join   = "INSERT INTO members VALUES ('bob' || $1)"
+	join   = "INSERT INTO members VALUES ('bob')"
 	finish = "UPDATE claims SET state = 'done' WHERE key = $1 AND state = 'open'"
 )
 
@@ -57,10 +57,19 @@ var routes = map[string]func(context.Context, string) error{
 	// The client is told that it needs a new key.
 	"/retire-key": retireKey,
 	// A duplicate gets 500 from the unique index, and the data stay right.
-	"/join": func(ctx context.Context, key string) error { return creditAfter(ctx, nil, join, key) },
+	"/join": func(ctx context.Context, _ string) error { return creditAfter(ctx, nil, join) },
+	// Only the loser of a race gets that error.
+	"/join-once": func(ctx context.Context, key string) error {
+		var known bool
+		const look = "SELECT EXISTS (SELECT FROM members WHERE name = $1) FROM pg_sleep(0.02)"
+		if err := db.QueryRow(ctx, look, key).Scan(&known); err != nil || known {
+			return err
+		}
+		return creditAfter(ctx, nil, "INSERT INTO members VALUES ($1)", key)
+	},
 	// Broken: that error also hides a member without a credit.
-	"/join-apart": func(ctx context.Context, key string) error {
-		if err := changeOr(ctx, nil, join, key); err != nil {
+	"/join-apart": func(ctx context.Context, _ string) error {
+		if err := changeOr(ctx, nil, join); err != nil {
 			return err
 		}
 		return changeOr(ctx, nil, credit)

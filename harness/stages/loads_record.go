@@ -24,6 +24,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/target/habit"
+	"github.com/idemstorm/idemstorm/harness/engine/measure"
 )
 
 // This file records, and finds out by experiment which routes work together on which recorded data.
@@ -74,7 +75,7 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		x.reads = append(x.reads, x.withWays(&route{Route: combined.Route{Name: k.Name}, kept: k}))
 	}
 	for len(open) > 0 { // each round ends the search of the route whose data it has
-		last := slices.MaxFunc(open, func(a, b *loadRoute) int { return a.kept.Number() - b.kept.Number() })
+		last := slices.MaxFunc(open, byRecording)
 		open = slices.DeleteFunc(open, func(r *loadRoute) bool { return r == last })
 		load, left, err := x.round(ctx, slices.Concat([]*loadRoute{last}, open), false)
 		if err == nil && slices.Contains(left, last) && len(last.kept.Session) > 0 && o.Target.Start.Replicas != 1 {
@@ -83,16 +84,19 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		if err != nil {
 			return nil, nil, err
 		}
-		if open = left; slices.Contains(left, last) {
-			last.NotTested, open = last.why, left[1:]
+		if slices.Contains(left, last) {
+			last.NotTested = last.why
 			missed = append(missed, last.Route)
 		}
+		open = slices.DeleteFunc(left, func(r *loadRoute) bool { return r == last })
 		if load.State != nil {
 			loads = append(loads, load)
 		}
 	}
 	return loads, missed, nil
 }
+
+func byRecording(a, b *loadRoute) int { return a.kept.Number() - b.kept.Number() }
 
 // loadSearch has what the rounds of that experiment share.
 type loadSearch struct {
@@ -114,7 +118,7 @@ func (x *loadSearch) withWays(r *route) *loadRoute {
 	return &loadRoute{route: r, id: id, ways: w.loadWays(), why: "its request cannot be sent again"}
 }
 
-// round tries some routes on the data of the first. It returns those that work, and the others in their order.
+// round tries some routes on the data of the first. It returns those that work, and the others.
 // oneProcess is for a session that only one process knows.
 func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess bool) (load Load, left []*loadRoute, failed error) {
 	first, tried := routes[0], slices.Concat(routes, x.reads)
@@ -153,6 +157,7 @@ func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess 
 	defer func() { failed = errors.Join(failed, s.End(ctx, pool.Spoilt), ctx.Err()) }()
 	defer s.Operations.Observe(ctx, time.Now()).Close()
 	names = nil
+	slices.SortStableFunc(tried[:len(routes)], byRecording) // the earliest becomes the main one, since it needs the least
 	for _, r := range tried {
 		switch way := r.findWay(ctx, s); {
 		case way != "":
@@ -241,9 +246,12 @@ func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err.Error()
 	}
-	for _, c := range k.Changes {
+	// Beside rows, keys may be those of a queue or a cache. The controls of the run see them all the same.
+	work := measure.MayBeWork(s.Operations, k.Changes)
+	hasRows := slices.ContainsFunc(work, func(c effect.Change) bool { return !c.Store.HoldsKeys() && !c.Leaves() })
+	for _, c := range work {
 		isAgain := slices.ContainsFunc(ended.Window.Changes, func(now effect.Change) bool { return now.TableName() == c.TableName() })
-		if !isAgain && !c.Expires && !(effect.Place{Table: c.TableName()}).In(s.Client.Target.NotCompared) {
+		if !isAgain && !c.Expires && (!hasRows || !c.Store.HoldsKeys()) {
 			return "under a new key it does not change " + c.TableName() + ", as the recorded request did"
 		}
 	}

@@ -40,15 +40,17 @@ func (f Options) loads(ctx context.Context, private string) (loads []stages.Load
 	case err != nil:
 		return nil, nil, exitcode.With(verdict.ExitUsage, err)
 	}
+	var whys []error
 	for n, r := range routes {
 		s := scenarios.Scenario{Name: fmt.Sprint("no-load-", n+1), Summary: r.Name + " could not be sent under load."}
-		missed = append(missed, namedScenario{Scenario: s, unfit: errors.New(run.NoLoad(r.Name, strings.TrimSuffix(r.NotTested, ".")))})
+		whys = append(whys, errors.New(run.NoLoad(r.Name, strings.TrimSuffix(r.NotTested, "."))))
+		missed = append(missed, namedScenario{Scenario: s, unfit: whys[n]})
 	}
 	switch {
 	case len(loads) > 0:
 		return loads, missed, nil
 	case len(missed) > 0:
-		return nil, nil, exitcode.With(verdict.ExitInconclusive, missed[0].unfit)
+		return nil, nil, exitcode.With(verdict.ExitInconclusive, errors.Join(whys...))
 	}
 	return nil, nil, exitcode.With(verdict.ExitUsage, fmt.Errorf("%s: no recorded route has a key; name the key under key, or a route under must_not_repeat", f.File))
 }

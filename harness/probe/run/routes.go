@@ -27,7 +27,7 @@ func (r *run) checkRoutes(ctx context.Context) error {
 		}
 		if why != "" {
 			r.Scenario = r.Scenario.Without(name)
-			r.facts.Doubts = append(r.facts.Doubts, NoLoad(name, why))
+			r.facts.Doubts = append(r.facts.Doubts, NoLoad(r.Target.RouteName(e), why))
 		}
 	}
 	r.input.Spec = r.Scenario.Workload

@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
@@ -24,7 +25,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/target/habit"
-	"github.com/idemstorm/idemstorm/harness/engine/measure"
 )
 
 // This file records, and finds out by experiment which routes work together on which recorded data.

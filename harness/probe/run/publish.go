@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/journal"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"golang.org/x/sync/errgroup"
 )
 
 // publisher copies the files of a run without their secrets.
@@ -43,16 +44,24 @@ func (p *publisher) publish() error {
 			p.secrets.Keep(o.Key, o.Token)
 		}
 	}
-	for _, name := range names {
-		changed, err := p.copy(name)
-		if err != nil {
-			return fmt.Errorf("save %s: %w", name, err)
-		}
-		if changed {
+	var copying errgroup.Group
+	copying.SetLimit(2) // each takes memory
+	changed := make([]bool, len(names))
+	for i, name := range names {
+		copying.Go(func() (err error) {
+			if changed[i], err = p.copy(name); err != nil {
+				return fmt.Errorf("save %s: %w", name, err)
+			}
+			return nil
+		})
+	}
+	err = copying.Wait()
+	for i, name := range names {
+		if changed[i] {
 			p.changed = append(p.changed, name)
 		}
 	}
-	return nil
+	return err
 }
 
 func (p *publisher) learn(name string) error {

@@ -14,9 +14,7 @@ import (
 
 // elsewhere maps flags that no script uses to the Go tests that use them.
 var elsewhere = map[string]string{
-	"idemstorm zoo run --all":    "TestAllHoldsAVariantAgainstEveryScenario", // a script of it would take minutes
-	"idemstorm run --strict":     "TestCases",                                // of target/cases/vouchers, whose service gives a warning
-	"idemstorm explore --strict": "TestCases",
+	"idemstorm zoo run --all": "TestAllHoldsAVariantAgainstEveryScenario", // a script of it would take minutes
 }
 
 // scriptCall is one call of idemstorm in a script.

@@ -246,12 +246,9 @@ func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err.Error()
 	}
-	// Beside rows, keys may be those of a queue or a cache. The controls of the run see them all the same.
-	work := measure.MayBeWork(s.Operations, k.Changes)
-	hasRows := slices.ContainsFunc(work, func(c effect.Change) bool { return !c.Store.HoldsKeys() && !c.Leaves() })
-	for _, c := range work {
+	for _, c := range measure.MayBeWork(s.Operations, k.Changes) {
 		isAgain := slices.ContainsFunc(ended.Window.Changes, func(now effect.Change) bool { return now.TableName() == c.TableName() })
-		if !isAgain && !c.Expires && (!hasRows || !c.Store.HoldsKeys()) {
+		if !isAgain && !c.Expires {
 			return "under a new key it does not change " + c.TableName() + ", as the recorded request did"
 		}
 	}

@@ -63,8 +63,11 @@ func HasLoad(t target.Target) bool {
 }
 
 func needsLoad(t target.Target, e target.Endpoint) bool {
+	if !e.IsProtected() || slices.Contains(t.Untested, e.Name()) {
+		return false
+	}
 	mayRepeat := t.Key.In == target.KeyInNone && !t.Webhook.Active() && !t.IsFirstRoute(e.Name()) && !slices.Contains(t.MustNotRepeat, e.Name())
-	return e.IsProtected() && !slices.Contains(t.Untested, e.Name()) && (!mayRepeat || t.Record != "") // a recording has left those out
+	return !mayRepeat || t.Record != "" // a recorded load has no route that may repeat
 }
 
 // Without takes a route out of all mixes that have another one.

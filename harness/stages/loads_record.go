@@ -48,7 +48,7 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		return nil, nil, err
 	}
 	chosen, _, err := choose(o, all)
-	if err = cmp.Or(err, on.pool.Empty(ctx)); err != nil { // without the seal, it may have the port
+	if err = cmp.Or(err, on.pool.Empty(ctx)); err != nil { // without the seal, the recording's server may hold the port
 		return nil, nil, err
 	}
 	x := loadSearch{o: s.o, on: on, private: private}
@@ -103,7 +103,7 @@ type loadSearch struct {
 	o       Options
 	on      *resources
 	file    []byte
-	private string       // a folder
+	private string       // the folder for large bodies, and for logs before their redaction
 	reads   []*loadRoute // that no load has yet
 	ids     []string
 }
@@ -118,7 +118,7 @@ func (x *loadSearch) withWays(r *route) *loadRoute {
 	return &loadRoute{route: r, id: id, ways: w.loadWays(), why: "its request cannot be sent again"}
 }
 
-// round tries some routes on the data of the first. It returns those that work, and the others.
+// round tries some routes on the data of the first. load has those that work, and left has the others.
 // oneProcess is for a session that only one process knows.
 func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess bool) (load Load, left []*loadRoute, failed error) {
 	first, tried := routes[0], slices.Concat(routes, x.reads)

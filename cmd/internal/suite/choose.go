@@ -51,11 +51,11 @@ func suiteFor(name string, t target.Target) ([]scenarios.Scenario, error) {
 // namedScenario is a scenario with the name or file from the command line, and the routes that it is sent to.
 type namedScenario struct {
 	scenarios.Scenario
-	ref    string
-	unfit  error // why the target cannot run this scenario of a suite; nil if it can
-	load   stages.Load
-	spread bool   // it names no routes itself
-	beside string // the routes of its load, if the scenario has also run on an earlier one
+	ref     string
+	unfit   error // why the target cannot run this scenario of a suite; nil if it can
+	load    stages.Load
+	spread  bool // it names no routes itself
+	further bool // its load is not the first
 }
 
 // findNamed reads the scenarios on the command line.
@@ -142,9 +142,11 @@ func (f Options) place(c namedScenario, loads []stages.Load, i int) (_ namedScen
 	}
 	c.spread = f.File != "" && !slices.ContainsFunc(loads, func(l stages.Load) bool { return !c.NamesNoRoutes(l.Target) })
 	if c.spread {
-		if c.Scenario, wanted = c.Over(t), i == 0 || scenarios.HasLoad(t); i > 0 {
+		c.Scenario, wanted = c.Over(t), i == 0 || scenarios.HasLoad(t)
+		if i > 0 {
 			main, _ := t.Endpoint(contract.ServiceRoute)
-			c.beside, c.Name = strings.Join(c.load.Routes, ", "), fmt.Sprintf("%.64s", c.Name+"-"+notInNames.ReplaceAllString(strings.ToLower(main.Name()), "-"))
+			c.further = true
+			c.Name = fmt.Sprintf("%.64s", c.Name+"-"+notInNames.ReplaceAllString(strings.ToLower(main.Name()), "-"))
 		}
 	} else {
 		wanted, c.unfit = i == ownLoad(c.Scenario, loads), checkTogether(c.Scenario, loads)

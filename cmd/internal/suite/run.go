@@ -163,8 +163,8 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: p99, MaxErrors: f.Gates.maxErrors,
 		})
-		if c.beside != "" && f.part == nil && errors.Is(err, service.ErrTargetFile) { // the other routes keep their verdicts
-			run, err = f.notRun(c, c.beside+" got no load: "+err.Error()), os.RemoveAll(filepath.Join(out.dir, c.Name))
+		if c.further && f.part == nil && errors.Is(err, service.ErrTargetFile) { // the other routes keep their verdicts
+			run, err = f.notRun(c, strings.Join(c.load.Routes, ", ")+" got no load: "+err.Error()), os.RemoveAll(filepath.Join(out.dir, c.Name))
 		}
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)

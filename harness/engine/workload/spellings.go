@@ -88,7 +88,7 @@ func (b *builder) objectVariants(o history.Operation) []history.Operation {
 		other(o, "null", "null"),
 		other(o, "array", "["+body+"]"),
 	}
-	// Beside an empty object these ask for nothing else, unless the service hashes its bytes as the bundled one does.
+	// A service may read no body, null and {} as the same request. The bundled server keeps them all, for its released plans.
 	isEmpty := strings.Join(strings.Fields(body), "") == "{}" && !b.contract.Traced
 	return slices.DeleteFunc(variants, func(v history.Operation) bool { return isEmpty && (len(v.Body) == 0 || string(v.Body) == "null") })
 }

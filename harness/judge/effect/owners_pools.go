@@ -116,7 +116,7 @@ func (j *judging) besideSettled(p *part, list []Difference) []Difference {
 			a.quantity = amount
 		}
 		settled := times(&p.controls.fresh[0].of(a).net, all-p.expected.Least)
-		if settled.Sign() == 0 { // its own words are right
+		if settled.Sign() == 0 { // the figures of the pool are those of the whole route
 			continue
 		}
 		found := mismatch{got: seen.Add(seen, settled), want: expected.Add(expected, settled)}

@@ -65,7 +65,13 @@ func addHarms(rows []verdict.Endpoint, c contract.Contract, findings []verdict.F
 	}
 }
 
-// violationsAt is nil if the check has no result, or if some of its violations name no route or no key.
+// namesEachKey reports whether a finding leaves nothing open, and its violations name their routes and keys.
+func namesEachKey(f verdict.Finding) bool {
+	lacksKey := func(v violation) bool { return v.Key == "" }
+	return f.Why == "" && !slices.Contains(f.Routes, "") && !slices.ContainsFunc(f.Violations, lacksKey)
+}
+
+// violationsAt counts those of a check at a route. It is nil if the number is not known.
 func violationsAt(route, check string, findings []verdict.Finding) *int64 {
 	for _, f := range findings {
 		at := slices.Index(f.Routes, route)
@@ -73,8 +79,7 @@ func violationsAt(route, check string, findings []verdict.Finding) *int64 {
 		case f.Invariant != check:
 		case at >= 0:
 			return &f.PerRoute[at]
-		case f.Status == result.Held, f.Status == result.Violated && f.Why == "" && !slices.Contains(f.Routes, "") &&
-			!slices.ContainsFunc(f.Violations, func(v violation) bool { return v.Key == "" }):
+		case f.Status == result.Held, f.Status == result.Violated && namesEachKey(f):
 			return new(int64)
 		}
 	}

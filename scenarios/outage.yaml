@@ -1,5 +1,5 @@
 name: outage
-summary: The connection to the database is refused, hangs and breaks, and a process is killed meanwhile, while clients send requests and retry. Then half of the requests are sent again, and new ones lose the database after each of their durable effects.
+summary: The connection to the database is refused, hangs and breaks, the table of keys fails alone, and a process is killed, while clients send requests and retry. Then half of the requests are sent again, and new ones lose the database after each of their durable effects.
 catches: >
   Services that execute a request whose key could not be saved. Keys that stay in progress for ever because an answer of the database was lost.
   Connection pools that do not recover.
@@ -58,6 +58,7 @@ workload:
 faults:
   - {kind: path-refuse, at: 100ms, for: 1300ms, on: database}
   - {kind: replica-kill, at: 700ms, for: 900ms, on: replica, replica: 1, optional: true}    # what it has accepted without the database must not be lost
+  - {kind: keys-refuse, at: 2s, for: 600ms, optional: true}    # only if the controls show a table of keys
   - {kind: path-hang, at: 3s, for: 800ms, on: database}
   - {kind: path-reset, at: 4300ms, for: 300ms, on: database}    # of every process: the killed one may not be back yet
   - {kind: path-down-after-effects, at: 5250ms, for: 10ms, phase: interrupted, replica: 1}

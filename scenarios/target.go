@@ -255,6 +255,7 @@ func checkFaultNeeds(f fault.Spec, t target.Target) error {
 		fault.Table:           {f.Table != "" || t.Evidence.Records != "", "evidence.records"},
 		fault.PaymentProvider: {t.CallsServices(), "calls"},
 		fault.Redis:           {t.Start.RedisEnv != "" || t.UsesRedis(), "redis"},
+		fault.Keys:            {!t.Running() || t.Database.Listen != "", "start, or database.listen with disposable: true"},
 		fault.Replica:         {!t.Running(), "start"},
 		fault.Workers:         {len(t.Companions) > 0, "companions"},
 		fault.Postgres:        {!t.Running(), "start"},

@@ -71,7 +71,7 @@ not be reached; 4 slower than the baseline; 5 interrupted, or a check could not 
 
 // The flags that apply to one way of measuring only.
 var (
-	serviceOnly = []string{"baseline", "max-regression", "time", "only", "rate", "p99", "i-own-this-target", "max-rate", "max-total"}
+	serviceOnly = []string{"baseline", "max-regression", "time", "route", "only", "rate", "p99", "i-own-this-target", "max-rate", "max-total"}
 	bundledOnly = []string{"grid", "strategies", "clients", "handler", "sync-commit", "duration", "warm-up", "pool", "no-pgbench"}
 )
 
@@ -81,7 +81,8 @@ func addServiceFlags(cmd *cobra.Command, f *benchmark.ServiceOptions) {
 	flags.StringVar(&f.File, "target", "", "target file of the service to measure, see idemstorm help target-file (default: the bundled strategies)")
 	flags.StringVar(&f.Baseline, "baseline", "", "a second target file, which takes turns with --target and is compared with it (default: none)")
 	flags.StringVar(&f.Regression, "max-regression", "10%", "with --baseline: fail if the typical latency of first requests or replays is higher by more than this")
-	flags.DurationVar(&o.Time, "time", 2*time.Minute, "with --target: time for the whole benchmark")
+	flags.DurationVar(&o.Time, "time", 2*time.Minute, "with --target: time for the first route; each further one takes a third of it")
+	flags.StringArrayVar(&f.Routes, "route", nil, "with --target: measure only this route; may be repeated (default: all that have a key)")
 	flags.StringSliceVar(&o.Only, "only", nil, "with --target: run only these of the stages latency, statements, storm, rate (default: all; with --baseline the first two)")
 	flags.Float64Var(&o.Rate, "rate", 0, "with --target: requests per second while latency is measured (default: less than half of what the service can do, at most 200)")
 	flags.DurationVar(&o.P99, "p99", 0, "with --target: find the highest rate whose p99 is within this (default: about ten times the median)")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
@@ -42,6 +43,9 @@ type Result struct {
 	Pooled       []RoleTimes   `json:"pooled"` // times of all runs of a cell together, for curves
 
 	Service *Service `json:"service,omitempty"` // of the kind "service", which has no grid; its runs are the rounds
+
+	Further []Result `json:"further_routes,omitempty"` // each has a Service
+	Missed  []string `json:"missed_routes,omitempty"`  // why some routes were not measured
 }
 
 // LeftOut is a series that was not measured, and why.
@@ -142,7 +146,8 @@ func Load(dir string) (r Result, err error) {
 	if r.Schema != Schema {
 		return r, fmt.Errorf("read the benchmark in %s: schema %d, and this program knows %d; run the benchmark again", path, r.Schema, Schema)
 	}
-	if r.Service != nil && len(r.Service.Targets) == 0 {
+	isEmpty := func(of Result) bool { return of.Service == nil || len(of.Service.Targets) == 0 }
+	if r.Service != nil && slices.ContainsFunc(r.Routes(), isEmpty) {
 		return r, fmt.Errorf("read the benchmark in %s: it names no target", path)
 	}
 	if r.Service == nil && len(r.Grid.Strategies) == 0 {

@@ -38,6 +38,7 @@ var RequestKinds = []RequestKind{FirstRequest, ReplayRequest, DuplicateRequest, 
 // Measured is all that was measured of one target file. A stage that did not run has left nothing.
 type Measured struct {
 	Name   string `json:"name"`
+	Route  string `json:"route,omitempty"`
 	File   string `json:"file"`
 	Digest string `json:"sha256"` // of the target file
 

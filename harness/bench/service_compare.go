@@ -27,11 +27,7 @@ func StatementChanges(before, after Measured) (out []StatementChange) {
 			if at < 0 {
 				at, out = len(out), append(out, StatementChange{Text: s.Text})
 			}
-			median, known := s.Times.Quantile(0.5)
-			if !known {
-				median = s.Times.Mean
-			}
-			c := &out[at]
+			c, median := &out[at], s.Times.Median()
 			if c.Claim = c.Claim || s.Claim; side == 0 {
 				c.Before += median
 			} else {

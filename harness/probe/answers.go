@@ -45,6 +45,8 @@ func (a Answers) Differences() (lines []string) {
 	add("with", result.FieldNotCompared, added(a.Then.NotCompared, a.Now.NotCompared))
 	add("with", "may_be: lost at", added(a.Then.MayLoseAt, a.Now.MayLoseAt))
 	add("without", "may_be: lost at", added(a.Now.MayLoseAt, a.Then.MayLoseAt))
+	add("with", result.FieldMayFailOpen, added(a.Then.MayFailOpen, a.Now.MayFailOpen))
+	add("without", result.FieldMayFailOpen, added(a.Now.MayFailOpen, a.Then.MayFailOpen))
 	add("without", result.FieldOnce, added(a.Now.Once, a.Then.Once))
 	add("without", result.FieldNotCompared, added(a.Now.NotCompared, a.Then.NotCompared))
 	return lines
@@ -70,6 +72,9 @@ func (a Answers) answered(q result.Question) bool {
 	declined := slices.ContainsFunc(q.Fixes, func(f result.Fix) bool {
 		return f.Field == result.FieldUntested && slices.Contains(a.Now.Untested, f.Value)
 	})
+	if q.Kind == result.FailsOpen {
+		return slices.Contains(a.Now.MayFailOpen, q.Place)
+	}
 	return slices.ContainsFunc(q.Fixes, result.Fix.Declares) && (declares(declared, q) || mayLose || declined || slices.Contains(q.Fixes, a.Tried))
 }
 

@@ -59,8 +59,8 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	of, dir, known := turn.Target, turn.Dir, turn.Known
 	var controls *preflight.Controls
 	fits := true
-	l.Replay, l.Start = t.Route.Replay, t.start
-	l.HasScheduler = t.Scheduler
+	l.Replay, l.Start, l.OfRoute = t.Route.Replay, t.start, t.Route.Own
+	l.HasScheduler, l.FindsProfile = t.Scheduler, !t.KeepsContract
 	l.MayDecide = t.Short && t.Searches && !t.All && len(of.Accept) == 0 && !t.Route.MayRepeat
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q result.Question) {
@@ -148,6 +148,9 @@ func (t *Test) calibrate(ctx context.Context, turn Turn, l preflight.Listener) e
 func judgeCheck(s *combined.Stage, dir string, a Answers) error {
 	if !s.Fits || !a.Changed() || len(s.Repeats) > 0 {
 		return nil
+	}
+	for _, route := range added(a.Now.MayFailOpen, a.Then.MayFailOpen) {
+		a.askForRun(s, "it ran while "+route+" could fail open")
 	}
 	then, now, err := preflight.RejudgeControls(dir, a.Declare)
 	if errors.Is(err, os.ErrNotExist) { // the check ended before its controls; its questions stay

@@ -38,6 +38,9 @@ func planCrashPoints(t *Test) ([]Stage, error) {
 
 // tryFailingLookups finds a service that executes a duplicate when it cannot look for the key.
 func (t *Test) tryFailingLookups(ctx context.Context, turn Turn) (Outcome, error) {
+	if crashes.MayFailOpen(turn.Target) {
+		return leftOut("the route may fail open"), nil
+	}
 	return t.crashAs(ctx, turn, crashes.FailingLookups())
 }
 

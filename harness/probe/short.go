@@ -34,7 +34,7 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 	case name == "in-flight" && promises(contract.SameInFlight, contract.OtherInFlight):
 		planned.Scenario.Workload.Phases = planned.Scenario.Workload.Phases[:1] // the others let time pass
 		stage.Run = t.scenario(planned)
-	case name == "outage" && promises(contract.StoreUnreachable), t.Target.Consumes() && hasOutage(planned.Scenario):
+	case t.Target.Consumes() && hasOutage(planned.Scenario):
 	default:
 		stage.LeftOut, stage.Follows = combined.OnlyThorough, combined.Kills
 		stage.Joins = func(known calibration.Calibration) bool { return !known.StruckAll }

@@ -27,10 +27,11 @@ type Test struct {
 	Time   time.Duration // the user's limit for all stages; 0 without one
 	Short  bool          // the stages do only what finds most faults; see short.go
 
-	Thorough  bool   // the user has asked for all stages
-	Scheduler bool   // see HasScheduler
-	WhyNoWait string // why no stage can wait on testbeds of its own; "" if one can
-	Route     Route  // zero unless the test has several
+	Thorough      bool   // the user has asked for all stages
+	KeepsContract bool   // no profile is looked for
+	Scheduler     bool   // see HasScheduler
+	WhyNoWait     string // why no stage can wait on testbeds of its own; "" if one can
+	Route         Route  // zero unless the test has several
 
 	Pool      *pool.Pool
 	Explores  bool // a stage that explores is a part of the test
@@ -64,7 +65,8 @@ type Route struct {
 	Idle      func(does string) // see preflight.Listener
 	Replay    *preflight.Replay // the same
 
-	OwesRestart func() bool // see rig.Series
+	OwesRestart func() bool                 // see rig.Series
+	Own         func(result.Fix) result.Fix // see combined.Route
 }
 
 // Stocks is what the other routes and the target file say about the numbers that a route moves.

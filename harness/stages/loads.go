@@ -19,6 +19,9 @@ type Load struct {
 	Target target.Target
 	State  *userdata.State // with which its stores begin; nil unless it was recorded
 	Routes []string        // as Options.Routes names them
+
+	// Alone returns the target with only one of Routes. It is nil for a file with one request.
+	Alone func(route string) (target.Target, error)
 }
 
 // Loads shares out the routes of a target. missed are those that should have load, and can have none. private is a
@@ -46,9 +49,16 @@ func Loads(ctx context.Context, o Options, private string) (loads []Load, missed
 	if err != nil {
 		return nil, nil, err
 	}
+	alone := func(route string) (target.Target, error) {
+		groups, err := target.Groups(o.Target, text, []string{route})
+		if err != nil {
+			return target.Target{}, err
+		}
+		return groups[0], nil
+	}
 	groups, err := target.Groups(o.Target, text, names)
 	for _, group := range groups {
-		load := Load{Target: group}
+		load := Load{Target: group, Alone: alone}
 		for _, e := range group.AllEndpoints() {
 			load.Routes = append(load.Routes, e.Name())
 		}

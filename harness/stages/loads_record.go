@@ -176,6 +176,10 @@ func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess 
 	x.reads = slices.DeleteFunc(x.reads, func(r *loadRoute) bool { return slices.Contains(names, r.id) })
 	load.Target, err = x.group(first, endpoints, names, oneProcess)
 	load.State = first.state
+	load.Alone = func(route string) (target.Target, error) {
+		r := tried[slices.IndexFunc(tried, func(r *loadRoute) bool { return r.Name == route })]
+		return x.group(first, endpoints, []string{r.id}, oneProcess)
+	}
 	return load, left, err
 }
 

@@ -27,6 +27,7 @@ type Options struct {
 	Strict     bool          // a warning fails the test
 	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
 	Only, Skip []string      // names of stages
+	explains   bool          // see Explain
 	BinDir     string        // of PostgreSQL; "" detects it
 
 	Routes        []string // names of the routes to test; nil is all
@@ -73,6 +74,8 @@ func (o Options) mayShortenSleeps() bool {
 // depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
 func (o Options) depth() combined.Depth {
 	switch {
+	case o.explains:
+		return combined.Short
 	case len(o.Only) > 0, slices.Contains(o.Skip, "explore"), slices.Contains(o.Skip, probe.CrashPoints), o.Target.Running():
 		return ""
 	case o.Thorough:

@@ -68,6 +68,7 @@ func newPlan(o Options, route *routeFile, scheduler bool) (*plan, error) {
 func sharedBy(o Options, route *routeFile, scheduler bool) *probe.Test {
 	s := &probe.Test{Target: target.WithTwins(o.Target), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
 	s.Short, s.Thorough = o.depth() == combined.Short, o.Thorough
+	s.KeepsContract = o.explains
 	if route != nil {
 		s.File, s.Route = route.file, route.Route
 		s.Seed += uint64(crc32.ChecksumIEEE([]byte(route.Title))) << 8 // a process may remember the keys of another route

@@ -63,6 +63,9 @@ func (d *dialog) tellQuestions(turn *turn) {
 	for _, q := range (combined.Result{Stages: []combined.Stage{turn.Stage}}).Judge().Questions {
 		if len(q.Fixes) > 0 && turn.exit != verdict.ExitViolated && len(d.unasked([]result.Question{q.Question})) > 0 {
 			seen, _, _ := strings.Cut(q.Text, ". ")
+			if q.Kind == result.FailsOpen { // the line begins with the route
+				seen = strings.Replace(seen, q.Place, "It", 1) + "."
+			}
 			d.setup.plan.shared.TellOnce("question "+cmp.Or(q.Owner, q.Place, q.Text), "Question: "+seen)
 		}
 	}

@@ -30,6 +30,8 @@ type routeFile struct {
 
 	whole target.Target // of the user's file
 	found *foundFiles   // of all routes
+
+	profile *preflight.Repair // with which its check has recognised one; nil for none
 }
 
 // prepare writes the target file of the route, and reads it.
@@ -117,7 +119,7 @@ func planFiles(o Options, all, chosen []*route, private string) (files []routeFi
 			continue
 		}
 		f := routeFile{of: r, file: o.File, own: o.File, whole: o.Target, found: found}
-		f.Title, f.Twice = r.Title, r.twice
+		f.Title, f.Twice, f.Own = r.Title, r.twice, r.Own
 		f.Stocks = r.stocks(o.Target, all)
 		f.OwesRestart = func() bool { return restarts.CompareAndSwap(nil, r) || restarts.Load() == r }
 		if r.others != nil {

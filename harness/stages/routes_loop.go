@@ -55,6 +55,7 @@ func (l *routeLoop) run(ctx context.Context, publish func(combined.Result)) (res
 	}
 	l.takeTurns(ctx, turns, b)
 	tellWays(s.o, turns)
+	s.saveProfiles(all, turns)
 	s.source = sourceOf(s.o) // the main endpoint may have added to the file
 	return b.whole(), errorOfAll(turns)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 )
 
@@ -14,6 +15,7 @@ func tellUnmatched(o Options, all []*route) {
 	t := o.Target
 	entries := map[string][]string{
 		"routes": slices.Sorted(maps.Keys(t.Routes)), "may_repeat": t.MayRepeat, "must_not_repeat": t.MustNotRepeat, "untested": t.Untested,
+		result.FieldMayFailOpen: t.MayFailOpen,
 	}
 	for _, a := range t.Accept {
 		entries["accept"] = slices.Concat(entries["accept"], a.Routes, a.Pair)

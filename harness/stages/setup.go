@@ -101,6 +101,9 @@ func (s *setup) writeRepairs(repairs []preflight.Repair) error {
 		if err := r.Write(s.o.File); err != nil {
 			return err
 		}
+		if r.Profile != "" && s.route != nil && s.route.file != s.o.File {
+			s.route.profile = &r
+		}
 		if r.Why+r.Line != told { // two setup requests may have one path
 			s.tellWritten(r.Why, r.Line)
 		}
@@ -126,7 +129,7 @@ func (s *setup) tellWritten(why, line string) {
 // it, and the commands that repeat a stage wait as long.
 func (s *setup) saveWait() {
 	wait := s.plan.known.Snapshot().Waits.Effects
-	if wait == 0 || s.o.File == "" || s.savedWait == wait || s.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
+	if wait == 0 || s.o.File == "" || s.o.explains || s.savedWait == wait || s.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
 		return
 	}
 	fix, why := result.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+s.o.Target.Words().Answer+"."

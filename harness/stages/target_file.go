@@ -43,6 +43,7 @@ func readSource(file string, without result.Fix) (s combined.Source, err error) 
 		Once        []string `yaml:"once"`
 		NotCompared []string `yaml:"not_compared"`
 		MayRepeat   []string `yaml:"may_repeat"`
+		MayFailOpen []string `yaml:"may_fail_open"`
 		Untested    []string `yaml:"untested"`
 	}
 	var rest map[string]any
@@ -51,6 +52,9 @@ func readSource(file string, without result.Fix) (s combined.Source, err error) 
 	}
 	for _, field := range []string{result.FieldOnce, result.FieldNotCompared, result.FieldMayRepeat, result.FieldUntested, "routes"} {
 		delete(rest, field)
+	}
+	if len(declared.MayFailOpen) > 0 { // an empty list asks for trials that have not run
+		delete(rest, result.FieldMayFailOpen)
 	}
 	endpoints, _ := rest["endpoints"].(map[string]any)
 	for _, e := range endpoints { // see triedAt
@@ -63,7 +67,7 @@ func readSource(file string, without result.Fix) (s combined.Source, err error) 
 	mayLoseAt := takeMayBeLost(rest)
 	s = combined.Source{
 		Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt,
-		MayRepeat: declared.MayRepeat, Untested: declared.Untested, Fields: map[string]string{},
+		MayRepeat: declared.MayRepeat, MayFailOpen: declared.MayFailOpen, Untested: declared.Untested, Fields: map[string]string{},
 	}
 	if s.Rest, err = digestOf(rest); err != nil {
 		return s, fmt.Errorf("%s: %w", file, err)

@@ -85,11 +85,3 @@ func (t *Target) addSetup(name string, steps []SetupStep) string {
 
 // IsFirstRoute reports whether an endpoint is the main one of the whole file.
 func (t Target) IsFirstRoute(name string) bool { return len(t.declared) > 0 && t.declared[0] == name }
-
-// RouteName is the name by which the user knows an endpoint.
-func (t Target) RouteName(e *Endpoint) string {
-	if t.Record != "" {
-		return e.Scope
-	}
-	return e.name
-}

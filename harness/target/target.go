@@ -68,6 +68,7 @@ type Target struct {
 	OpenAPI       string                   `yaml:"openapi"`         // with record: document that names the routes; default: openapi.yaml, .yml or .json beside this file
 	MayRepeat     []string                 `yaml:"may_repeat"`      // routes without a key that are meant to do their work again
 	MustNotRepeat []string                 `yaml:"must_not_repeat"` // routes without a key that are tested for duplicates all the same
+	MayFailOpen   []string                 `yaml:"may_fail_open"`   // routes that may run twice while their key store is away; all others must refuse then
 	Untested      []string                 `yaml:"untested"`        // routes and duties that need no verdict
 	KeyName       string                   `yaml:"-"`               // of a file that records: what its field key has named
 
@@ -124,6 +125,7 @@ type Target struct {
 	usesSQLite    bool
 	sqliteFiles   []string // see DatabaseFiles
 	tracesItself  bool
+	statesTiers   bool             // an endpoint of the whole file fails open
 	route, origin string           // see ForRoute; "" for a whole file
 	declared      []string         // the names of all endpoints of the file, the main one first
 	setups        map[string][]int // the places in Setup, by Sender.Setup; nil if all endpoints have all steps
@@ -262,6 +264,7 @@ func parse(name string, data []byte, narrow func(*Target) error) (Target, error)
 	if err != nil {
 		return Target{}, err
 	}
+	read.statesTiers = slices.ContainsFunc(slices.Collect(maps.Values(read.Endpoints)), func(e Endpoint) bool { return e.FailsOpen })
 	if err := narrow(&read); err != nil {
 		return Target{}, specfile.Place(name, data, err)
 	}
@@ -301,6 +304,7 @@ func (t Target) Complete(name string) (Target, error) {
 	if t.Key.In == "" {
 		t.Key.In = KeyInHeader
 	}
+	t.dropProfileOfKeys()
 	if t.Key.In == KeyInHeader && t.Key.Header == "" {
 		t.Key.Header, t.Key.Name = t.Key.Name, ""
 	}
@@ -366,6 +370,7 @@ func (t Target) Complete(name string) (Target, error) {
 		if e.Scope == "" {
 			e.Scope = e.Method + " " + e.Path
 		}
+		e.FailsOpen = e.FailsOpen || slices.ContainsFunc(t.MayFailOpen, func(route string) bool { return t.isNamed(&e, route) })
 		for kind, body := range map[Kind]Body{Usual: e.Body, Other: e.OtherBody, Refused: e.RefusedBody, Failing: e.FailingBody, Slow: e.SlowBody} {
 			if body.Text != "" || kind == Usual {
 				e.bodies[kind], _ = body.parse(known)

@@ -11,18 +11,11 @@ import (
 	"unicode"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
-// Location is where the code sends a statement. The stack of the service says so, or else a comment of sqlcommenter or
-// of Rails' query tags.
-type Location struct {
-	Step    int    // of a schedule, from 1; 0 if the report shows none
-	File    string // as the service names it; "" if only the handler is known
-	Line    int    // 0 if it is not known
-	Handler string // controller and action, job, or route
-	Text    string // of the line; "" if it is not known
-	Caller  string // as in src/routes.ts:12; "" if it is not known
-}
+// Location is where the code sends a statement.
+type Location verdict.CodePlace
 
 // String is the file with its line, or else the handler.
 func (p Location) String() string {

@@ -12,12 +12,12 @@ import (
 )
 
 // writeServiceGoBench writes the typical latency of each round in Go's benchmark format.
-func writeServiceGoBench(b *strings.Builder, s *bench.Service) {
+func writeServiceGoBench(b *strings.Builder, s *bench.Service, route string) {
 	for i, m := range s.Targets {
 		for _, l := range m.Latency {
 			for _, round := range l.Rounds {
 				if round.Typical > 0 {
-					fmt.Fprintf(b, "BenchmarkService/file=%s/request=%s 1 %d typical-ns\n", []string{"target", "baseline"}[i], l.Kind, round.Typical)
+					fmt.Fprintf(b, "BenchmarkService%s/file=%s/request=%s 1 %d typical-ns\n", route, []string{"target", "baseline"}[i], l.Kind, round.Typical)
 				}
 			}
 		}
@@ -37,7 +37,11 @@ func WriteGoBench(w io.Writer, r bench.Result) error {
 	metrics := bench.Metrics
 	if r.Service != nil {
 		metrics = nil
-		writeServiceGoBench(&b, r.Service)
+		writeServiceGoBench(&b, r.Service, "")
+		for _, further := range r.Further {
+			name := strings.NewReplacer(" ", "_", "/", "_").Replace(further.Service.Targets[0].Route)
+			writeServiceGoBench(&b, further.Service, "/route="+name)
+		}
 	}
 	for _, m := range metrics {
 		better := "lower"

@@ -21,6 +21,7 @@ type servicePage struct {
 	Said         string // the result in one sentence
 	Head, Legend string
 	Figures      []serviceFigure
+	Costs        model.ServiceTable
 	Findings     []model.ServiceFinding
 	Notes        []string
 	Sections     []servicePart
@@ -40,8 +41,8 @@ type servicePart struct {
 func writeServiceHTML(w io.Writer, r bench.Result) error {
 	target := r.Service.Targets[0]
 	page := servicePage{
-		PageHead: NewPageHead(target.Name+", measured – Idemstorm", benchStyle), Result: r, Exit: r.Service.Exit(),
-		Head: model.ServiceHead(r), Legend: model.ServiceLegend, Findings: model.ServiceFindings(r.Service), Notes: model.ServiceNotes(r),
+		PageHead: NewPageHead(target.Name+", measured – Idemstorm", benchStyle), Result: r, Exit: r.ServiceExit(), Costs: model.CostTable(r),
+		Head: model.ServiceHead(r), Legend: model.ServiceLegend, Findings: model.ServiceFindings(r), Notes: model.ServiceNotes(r),
 	}
 	if target.Once.Status != result.Violated {
 		page.Said, page.Figures = ServiceSpeed(target), serviceFigures(target)
@@ -62,10 +63,8 @@ func serviceFigures(m bench.Measured) (out []serviceFigure) {
 		}
 	}
 	if len(m.Traces) > 0 {
-		for _, s := range m.Traces[0].Statements {
-			if s.Claim {
-				out = append(out, serviceFigure{model.PercentileCell(s.Times, 0.5), "its claim, p50"})
-			}
+		if claim := m.ClaimTime(); claim > 0 {
+			out = append(out, serviceFigure{wording.Duration(claim), "its claim, p50"})
 		}
 		out = append(out, serviceFigure{model.MeanText(m.Traces[0].RoundTrips), "round trips"}, serviceFigure{model.MeanText(m.Traces[0].Commits), "commits"})
 	}
@@ -92,12 +91,7 @@ type waterfallRow struct {
 
 // waterfalls draws all kinds of requests to one scale.
 func waterfalls(traces []bench.Trace) (out []waterfall) {
-	median := func(t bench.Times) time.Duration {
-		if v, known := t.Quantile(0.5); known {
-			return v
-		}
-		return t.Mean
-	}
+	median := bench.Times.Median
 	span := time.Duration(1)
 	for _, t := range traces {
 		span = max(span, median(t.Total))

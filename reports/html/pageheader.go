@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/wording"
@@ -23,6 +24,7 @@ type pageHeader struct {
 	Reasons     []string // why something could not be checked, or which limit was missed
 	Coverage    []string // what was assumed or not checked
 	Reproduce   string
+	Suite       string // the way from the page to the folder of its suite
 	Tiles       []keyFigure
 }
 
@@ -69,7 +71,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 	}
 	if len(runs) == 1 {
 		r := runs[0]
-		s.Summary = r.Summary
+		s.Summary, s.Suite = r.Summary, "../"
 		s.About = wording.Sentence(" on ", r.Scenario, r.Subject)
 		held, all := r.Verdict.Passed()
 		if all > 0 {
@@ -80,6 +82,10 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 		s.Tiles = append(s.Tiles, keyFigure{fmt.Sprintf("%d of %d", passed, len(runs)), "scenarios passed", passed < len(runs)})
 	}
 	s.Tiles = append(s.Tiles, keyFigure{wording.Count(keys), "keys", false}, keyFigure{wording.Count(requests), s.Words.Attempts, false})
+	if g := model.GatedLatency(runs...); g != nil {
+		name := g.Name + ", limit " + wording.Duration(g.Limit)
+		s.Tiles = append(s.Tiles, keyFigure{model.GateValue(*g), name, g.Status == result.Violated})
+	}
 	if len(runs) == 1 {
 		if n := len(runs[0].Windows); n > 0 {
 			s.Tiles = append(s.Tiles, keyFigure{wording.Count(int64(n)), "faults", false})
@@ -87,7 +93,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 		if losses := runs[0].Verdict.Losses; losses != nil {
 			s.Tiles = append(s.Tiles, keyFigure{wording.Count(int64(len(losses.Orders))), "lost orders, which the scenario allows", false})
 		}
-		if p99 := allP99(runs[0]); p99.Known {
+		if p99 := allP99(runs[0]); p99.Known && model.GatedLatency(runs...) == nil {
 			name := "p99 response time"
 			if runs[0].Counts.Lost > 0 { // the chart and the gates count time-outs too
 				name = "p99 of those " + s.Words.Answered

@@ -42,7 +42,7 @@ func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
 		}
 	}
 	for _, m := range GroupByMistake(runs...) {
-		a := newAlert(m.Finding.Invariant, wording.Sentence("\n", m.Sentence(), m.Cause(), Tolerated(m.Finding)), m.Run.Target, m.Run.Reproduce)
+		a := newAlert(m.Finding.Invariant, wording.Sentence("\n", m.Sentence(), m.Cause(), cause.Where(m.Places()), Tolerated(m.Finding)), m.Run.Target, m.Run.Reproduce).at(m.Places())
 		a.Accepted, a.Warning = m.Finding.Accepted != "", m.Finding.Warning
 		alerts = append(alerts, a)
 	}

@@ -20,7 +20,19 @@ type ServiceFinding struct {
 }
 
 // ServiceFindings are the lines that decide the exit code.
-func ServiceFindings(s *bench.Service) (out []ServiceFinding) {
+func ServiceFindings(r bench.Result) (out []ServiceFinding) {
+	for _, route := range r.Routes() {
+		for _, f := range findingsOfRoute(route.Service) {
+			out = append(out, ServiceFinding{f.Status, ofRoute(r, route, f.Text)})
+		}
+	}
+	for _, why := range r.Missed {
+		out = append(out, ServiceFinding{result.Inconclusive, why + "."})
+	}
+	return out
+}
+
+func findingsOfRoute(s *bench.Service) (out []ServiceFinding) {
 	for _, m := range s.Targets {
 		name, once := "", m.Once
 		if len(s.Targets) > 1 {
@@ -71,7 +83,11 @@ func ServiceNotes(r bench.Result) (out []string) {
 	for _, n := range r.Notes {
 		out = append(out, n+".")
 	}
-	for _, m := range r.Service.Targets {
+	var all []bench.Measured
+	for _, route := range r.Routes() {
+		all = append(all, route.Service.Targets...)
+	}
+	for _, m := range all {
 		notes := slices.Clone(m.Notes)
 		for _, what := range m.Once.NotChecked {
 			if m.Once.Status != result.Violated {

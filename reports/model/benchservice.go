@@ -65,8 +65,19 @@ func TimeCells(t bench.Times) []string {
 	return []string{PercentileCell(t, 0.5), PercentileCell(t, 0.9), PercentileCell(t, 0.99), most}
 }
 
-// ServiceSections describes all targets. A service that has executed a key twice gets no figures.
+// ServiceSections describes all routes.
 func ServiceSections(r bench.Result) (out []ServiceSection) {
+	for _, route := range r.Routes() {
+		for _, section := range sectionsOfRoute(route) {
+			section.Title = ofRoute(r, route, section.Title)
+			out = append(out, section)
+		}
+	}
+	return out
+}
+
+// sectionsOfRoute describes all targets. A service that has executed a key twice gets no figures.
+func sectionsOfRoute(r bench.Result) (out []ServiceSection) {
 	s := r.Service
 	for i, m := range s.Targets {
 		if m.Once.Status == result.Violated {
@@ -129,7 +140,7 @@ func addedText(m bench.Measured, kind, base bench.RequestKind) string {
 	if e.Ratio.Runs == 0 {
 		return ""
 	}
-	by := func(ratio float64) string { return signedTime(time.Duration(float64(without.Typical()) * (ratio - 1))) }
+	by := func(ratio float64) string { return signedTime(scaled(without.Typical(), ratio-1)) }
 	switch e.Verdict {
 	case bench.NoVerdict:
 		return by(e.Ratio.Value) + " (too few rounds for an interval)"
@@ -138,6 +149,8 @@ func addedText(m bench.Measured, kind, base bench.RequestKind) string {
 	}
 	return fmt.Sprintf("%s (%s to %s)", by(e.Ratio.Value), by(e.Ratio.Low), by(e.Ratio.High))
 }
+
+func scaled(d time.Duration, by float64) time.Duration { return time.Duration(float64(d) * by) }
 
 func signedTime(d time.Duration) string {
 	if d > 0 {

@@ -316,6 +316,9 @@ func (m Mistake) AsFinding() Finding {
 		Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
 		Offer: e.Offer, Reproduce: m.Run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
 	}
+	if explored := m.Explored(); explored != nil {
+		f.Fault, f.Places = explored.Fault, m.Places()
+	}
 	f.hasHarm, f.Accepted, f.Warning = e.Harm != "", m.Finding.Accepted, m.Finding.Warning
 	f.worst, f.also, f.details = e.Parts.Worst, e.Parts.Also, e.Parts.DetailsOf(f.Sentence)
 	f.ofKey = f.hasHarm && f.Checks[0] == "at-most-once" && e.Key != "" && !m.inTotals() && f.Rows != nil

@@ -74,3 +74,16 @@ func ExitMeaning(exit int, verdicts ...verdict.Verdict) string {
 func isTooSlow(v verdict.Verdict) bool {
 	return slices.ContainsFunc(v.Gates, func(g verdict.Gate) bool { return g.Status == result.Violated && g.Errors == nil })
 }
+
+// GatedLatency is the gate on a time that is closest to its limit, or furthest above it; nil if none has a value.
+func GatedLatency(runs ...verdict.Run) (worst *verdict.Gate) {
+	share := func(g *verdict.Gate) float64 { return float64(g.Value) / float64(g.Limit) }
+	for _, run := range runs {
+		for i := range run.Verdict.Gates {
+			if g := &run.Verdict.Gates[i]; g.Errors == nil && g.Value > 0 && (worst == nil || share(g) > share(worst)) {
+				worst = g
+			}
+		}
+	}
+	return worst
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/reports/cause"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
@@ -23,6 +24,7 @@ type Lead struct {
 	Details   string          // of a search: what the sentence of that violation adds
 	Crashes   []verdict.Crash // of the service's processes
 	Broken    []violation
+	Explored  []string // the causes that the explorer has found, with their lines
 	Coverage  []string // what was assumed or not checked
 	Reasons   []string // why it is inconclusive, or which gate failed
 	Breaks    []string // at which rates of a ramp the limits broke
@@ -49,6 +51,11 @@ func NewLead(run verdict.Run) Lead {
 	if run.Counts.Attempts == 0 && len(v.Doubts) > 0 && len(run.Crashes) == 0 && exit == verdict.ExitInconclusive {
 		l.Reasons = slices.Clone(v.Doubts) // nothing was sent: all else follows from why
 		return l
+	}
+	for _, m := range GroupByMistake(run) {
+		if e := m.Explored(); e != nil {
+			l.Explored = append(l.Explored, wording.Sentence(" ", e.Fault, m.Cause(), cause.Where(m.Places())))
+		}
 	}
 	var open []LeftOutGroup
 	for _, f := range v.Findings {

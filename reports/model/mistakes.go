@@ -251,7 +251,7 @@ func (m Mistake) Examples() (list []Example) {
 // Explore is the command that finds the order of SQL statements behind a double execution; "" if it may need a fault, or a server that idemstorm cannot start.
 func (m Mistake) Explore() string {
 	switch {
-	case m.Finding.Invariant != "at-most-once":
+	case m.Finding.Invariant != "at-most-once", m.Explored() != nil:
 		return ""
 	case m.Run.Variant != "":
 		return "idemstorm explore --variant " + m.Run.Variant + " --out runs/explored"

@@ -22,6 +22,9 @@ var probeCauses = map[contract.Situation]string{
 
 // provenCause is a cause that the requests and answers of the counterexample show; "" if they do not.
 func (m Mistake) provenCause() string {
+	if e := m.Explored(); e != nil && e.Cause != NoCause {
+		return e.Cause
+	}
 	told := m.Example().AttemptsToShow()
 	if len(told) == 0 {
 		return ""

@@ -15,7 +15,14 @@ import (
 // writeService writes the benchmark of services for a terminal, with its findings last.
 func writeService(w io.Writer, t Terminal, r bench.Result) error {
 	p := NewPrinter(t)
+	if costs := model.CostTable(r); len(costs.Rows) > 0 {
+		p.table(0, costs.Columns, costs.Rows, nil)
+		p.Line("")
+	}
 	sections := model.ServiceSections(r)
+	if len(r.Further) > 0 { // the page has them
+		sections = nil
+	}
 	for _, s := range sections {
 		p.serviceSection(s)
 	}
@@ -27,13 +34,15 @@ func writeService(w io.Writer, t Terminal, r bench.Result) error {
 	}
 	p.paragraph(faint, "", model.ServiceHead(r))
 	p.Line("")
-	return p.finishService(w, model.ServiceFindings(r.Service))
+	return p.finishService(w, model.ServiceFindings(r))
 }
 
 // WriteServiceComparison writes the comparison of two saved benchmarks of services for a terminal.
 func WriteServiceComparison(w io.Writer, t Terminal, before, after bench.Service, changes []bench.RequestChange) error {
 	p := NewPrinter(t)
-	p.serviceSection(model.ChangeSection(changes, before.Targets[0], after.Targets[0]))
+	section := model.ChangeSection(changes, before.Targets[0], after.Targets[0])
+	section.Title = wording.Sentence(": ", after.Targets[0].Route, section.Title)
+	p.serviceSection(section)
 	p.paragraph(yellow, "· ", "The two were measured at different times, so a change of the machine counts as a change of the service. "+
 		"To let them take turns, use idemstorm bench claim --target FILE --baseline FILE.")
 	return p.finishService(w, model.GateFindings(changes, "p99"))

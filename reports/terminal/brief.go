@@ -26,6 +26,9 @@ func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
 			}
 		}
 	}
+	if g := model.GatedLatency(run); g != nil {
+		details = model.KeysAndAttempts(run) + ", gated " + model.GateValue(*g)
+	}
 	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, model.ExitWord(exit, run.Verdict))
 	room := max(p.Width-len([]rune(head)), 8)
 	if n := model.NewFailureTable(run).ErrorCount; n > 0 {
@@ -55,6 +58,10 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		} else {
 			p.heading(f, f.Title)
 			p.field("Details", m.Details())
+			p.code(f)
+		}
+		if e := m.Explored(); e != nil {
+			p.field("Steps", e.Page+", beside the report")
 		}
 		if m.Finding.Warning {
 			p.field("Warning", checks+". "+model.WhyWarning)

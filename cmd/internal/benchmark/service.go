@@ -25,6 +25,7 @@ import (
 type ServiceOptions struct {
 	targetfile.Selection
 	Baseline, Regression string
+	Routes               []string
 	Stages               claim.ServiceOptions
 }
 
@@ -60,7 +61,7 @@ func (f *ClaimOptions) serviceOptions() (o claim.ServiceOptions, err error) {
 		if flag.file == "" {
 			return o, fmt.Errorf("--%s: it is empty; name a target file", flag.name)
 		}
-		one := targetfile.Selection{File: flag.file, Owned: s.Owned}
+		one := targetfile.Selection{File: flag.file, Owned: s.Owned, MayRecord: true}
 		if err := one.Load(); err != nil {
 			return o, err
 		}
@@ -85,7 +86,7 @@ func (f *ClaimOptions) benchService(ctx context.Context, stdout io.Writer) error
 	if err != nil {
 		return exitcode.StoppedOr(ctx, exitcode.ByCause(err))
 	}
-	code := result.Service.Exit()
+	code := result.ServiceExit()
 	switch {
 	case result.Interrupted && code != verdict.ExitViolated:
 		return exitcode.With(verdict.ExitInconclusive, errors.New("interrupted: the results so far are saved, and marked as interrupted"))
@@ -107,9 +108,6 @@ func (f *ClaimOptions) measureService(ctx context.Context, o claim.ServiceOption
 			return result, err
 		}
 	}
-	show := console.NewProgress(f.Quiet)
-	defer show.Done()
-	o.Progress = func(stage string) { show.Phase(stage, 0) }
-	result, err = claim.RunService(ctx, o)
+	result, err = f.measureRoutes(ctx, o)
 	return result, errors.Join(err, o.Postgres.Close())
 }

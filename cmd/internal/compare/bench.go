@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
@@ -34,7 +35,7 @@ func Benchmarks(stdout io.Writer, f Options, before, after string) error {
 	case (a.Service == nil) != (b.Service == nil):
 		return exitcode.With(verdict.ExitUsage, fmt.Errorf("compare: only one of %s and %s was measured with --target; name two of one kind", before, after))
 	case a.Service != nil:
-		return compareServices(stdout, f, *a.Service, *b.Service, limits)
+		return compareRoutes(stdout, f, a, b, limits)
 	}
 	c := bench.Compare(a, b, limits)
 	if len(c.Changes) == 0 {
@@ -60,27 +61,43 @@ func Benchmarks(stdout io.Writer, f Options, before, after string) error {
 	return nil
 }
 
-func compareServices(stdout io.Writer, f Options, before, after bench.Service, limits bench.Limits) (err error) {
-	changes := bench.CompareServices(before, after, limits.P99)
-	switch {
-	case limits.Throughput != nil:
+// compareRoutes compares the first routes, and each further one that both benchmarks have.
+func compareRoutes(stdout io.Writer, f Options, a, b bench.Result, limits bench.Limits) (err error) {
+	if limits.Throughput != nil {
 		return exitcode.With(verdict.ExitUsage, errors.New("--max-throughput-regression: applies to the bundled strategies; for a service, use bench claim --baseline"))
-	case len(changes) == 0:
-		return exitcode.With(verdict.ExitUsage, errors.New("compare: a benchmark lacks the stage latency; run it again without --only"))
-	case f.JSON:
+	}
+	var codes []int
+	document, further := map[string]any{}, map[string]any{}
+	for i, after := range b.Routes() {
+		route := after.Service.Targets[0].Route
+		at := slices.IndexFunc(a.Routes(), func(r bench.Result) bool { return r.Service.Targets[0].Route == route })
+		if at < 0 && i > 0 {
+			continue
+		}
+		before := a.Routes()[max(at, 0)]
+		changes := bench.CompareServices(*before.Service, *after.Service, limits.P99)
+		if len(changes) == 0 {
+			return exitcode.With(verdict.ExitUsage, errors.New("compare: a benchmark lacks the stage latency; run it again without --only"))
+		}
+		codes = append(codes, gateExits[changes[0].Gate.Status]) // of first requests
+		switch {
+		case !f.JSON:
+			err = errors.Join(err, terminal.WriteServiceComparison(stdout, console.Terminal(), *before.Service, *after.Service, changes))
+		case i == 0:
+			document["changes"] = changes
+		default:
+			further[route], document["further_routes"] = changes, further
+		}
+	}
+	if f.JSON {
 		e := json.NewEncoder(stdout)
 		e.SetIndent("", "  ")
-		err = e.Encode(map[string]any{"changes": changes})
-	default:
-		err = terminal.WriteServiceComparison(stdout, console.Terminal(), before, after, changes)
+		err = e.Encode(document)
 	}
-	switch status := changes[0].Gate.Status; { // of first requests
-	case err != nil:
-		return err
-	case status == result.Violated:
-		return exitcode.With(verdict.ExitGate, exitcode.ErrShown)
-	case status == result.Inconclusive:
-		return exitcode.With(verdict.ExitInconclusive, exitcode.ErrShown)
+	if code := bench.Worst(codes...); err == nil && code != verdict.ExitHeld {
+		return exitcode.With(code, exitcode.ErrShown)
 	}
-	return nil
+	return err
 }
+
+var gateExits = map[result.Status]int{result.Violated: verdict.ExitGate, result.Inconclusive: verdict.ExitInconclusive}

@@ -115,7 +115,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 			"version": true, "stores": true, "calls": true, "companions": true, "mail": true,
 			"contract": true, "once": true, "not_compared": true, "effects_within": true, "jobs": true, "job_libraries": true,
 			"data": true, "rewind": true, "answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
-			"may_repeat": true, "must_not_repeat": true, "untested": true, "routes": true,
+			"may_repeat": true, "must_not_repeat": true, "may_fail_open": true, "untested": true, "routes": true,
 			"redis": f.service.Redis == "", "schema": len(schema) == 0,
 		} {
 			if absent {

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"os"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
-	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
+	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/stages"
@@ -23,22 +20,9 @@ func (f Options) loads(ctx context.Context, private string) (loads []stages.Load
 	if f.File == "" {
 		return []stages.Load{{Target: f.Target}}, nil, nil
 	}
-	loads, routes, err := stages.Loads(ctx, stages.Options{
-		Target: f.Target, File: f.File, Out: f.Out, Seed: f.Seed, BinDir: f.BinDir, Routes: f.Routes,
-		Describe: func(method, path string, header http.Header, body []byte) (string, error) {
-			return recorded.Heard(f.Target.KeyName, method, path, header, body)
-		},
-		Tell: func(line string) {
-			if !f.Quiet && !f.JSON {
-				console.WriteNote(os.Stderr, os.Stderr, "idemstorm: "+line)
-			}
-		},
-	}, private)
-	switch {
-	case err != nil && f.Target.Records():
-		return nil, nil, exitcode.StoppedOr(ctx, exitcode.ByCause(err))
-	case err != nil:
-		return nil, nil, exitcode.With(verdict.ExitUsage, err)
+	loads, routes, err := targetfile.Loads(ctx, f.stageOptions(), private)
+	if err != nil {
+		return nil, nil, err
 	}
 	var whys []error
 	for n, r := range routes {
@@ -53,4 +37,10 @@ func (f Options) loads(ctx context.Context, private string) (loads []stages.Load
 		return nil, nil, exitcode.With(verdict.ExitInconclusive, errors.Join(whys...))
 	}
 	return nil, nil, exitcode.With(verdict.ExitUsage, fmt.Errorf("%s: no recorded route has a key; name the key under key, or a route under must_not_repeat", f.File))
+}
+
+func (f Options) stageOptions() stages.Options {
+	o := f.StageOptions(f.Quiet || f.JSON)
+	o.Out, o.Seed, o.BinDir, o.Routes = f.Out, f.Seed, f.BinDir, f.Routes
+	return o
 }

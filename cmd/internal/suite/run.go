@@ -143,6 +143,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 		}
 	}
 	var runs []verdict.Run
+	causes := explainer{flags: f, out: out}
 	for _, c := range chosen {
 		if c.unfit != nil {
 			runs = append(runs, f.notRun(c, c.unfit.Error()))
@@ -175,6 +176,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			}
 			continue
 		}
+		run = causes.explain(ctx, run, c.load)
 		runs = append(runs, run)
 		if err := out.scenario(run); err != nil {
 			return runs, err

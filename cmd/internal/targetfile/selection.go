@@ -95,10 +95,10 @@ func (t *Selection) Load() (err error) {
 		return err
 	}
 	if t.Target.Listen && !t.MayRecord {
-		return fmt.Errorf("%s: listen: only idemstorm test and run play clicks; this command needs a file with a request, which test --curl writes", t.File)
+		return fmt.Errorf("%s: listen: only idemstorm test, run and bench claim play clicks; this command needs a file with a request, which test --curl writes", t.File)
 	}
 	if t.Target.Records() && !t.MayRecord {
-		return fmt.Errorf("%s: record: only idemstorm test and run record; this command needs a file with a request", t.File)
+		return fmt.Errorf("%s: record: only idemstorm test, run and bench claim record; this command needs a file with a request", t.File)
 	}
 	for _, warning := range t.Target.Warnings() {
 		console.Warn(warning)

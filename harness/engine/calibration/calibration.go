@@ -34,6 +34,7 @@ type Calibration struct {
 	Way           *renewal.Way    // nil before the first requests
 	Waits         operation.Waits // a later stage may lengthen them
 	RefusesReplay int             // the status for a completed key, if the target file does not state it; 0 for none
+	FailsOpen     bool            // it works on without its key store, and the target file does not say whether it may
 	Work          *Work           // nil before the controls
 	Check         *Check          // nil before its end, and if the stages cannot share testbeds
 	Assumed       []string        // of invented answers
@@ -136,6 +137,7 @@ func (c Calibration) With(news Calibration) Calibration {
 		Way:           cmp.Or(news.Way, c.Way),
 		Waits:         c.Waits.With(news.Waits),
 		RefusesReplay: cmp.Or(news.RefusesReplay, c.RefusesReplay),
+		FailsOpen:     c.FailsOpen || news.FailsOpen,
 		Work:          cmp.Or(news.Work, c.Work),
 		Check:         cmp.Or(news.Check, c.Check),
 		Assumed:       union(c.Assumed, news.Assumed),
@@ -174,6 +176,9 @@ func (c Calibration) Complete(t target.Target) target.Target {
 	if c.RefusesReplay != 0 {
 		t.Contract.Replay.Does = string(contract.Refuses)
 		t.Contract.Replay.Status = []int{c.RefusesReplay}
+	}
+	if c.FailsOpen {
+		t = target.FailingOpen(t)
 	}
 	return c.Waits.Complete(t)
 }

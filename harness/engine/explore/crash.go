@@ -41,7 +41,8 @@ type Fault struct {
 	atLaterWrites bool // see Deadlocks
 	named         bool // see Named
 
-	repeats int // see store.Fault
+	spares  func(schedule.Step) bool // see Sparing
+	repeats int                      // see store.Fault
 }
 
 // AtFirstWork returns a fault that strikes only the first step after a delivery, before which no lock is held.
@@ -50,10 +51,16 @@ func AtFirstWork(f Fault) Fault {
 	return f
 }
 
+// Sparing returns a fault that leaves some steps alone.
+func Sparing(f Fault, spared func(schedule.Step) bool) Fault {
+	f.spares = spared
+	return f
+}
+
 // possible tells whether a fault can happen at the n-th step: an error is answered only where its store can raise it.
 func (f Fault) possible(n int, step schedule.Step) bool {
 	switch {
-	case f.inside, f.atLaterWrites, f.AtFirst && n > 0, f.atWork && n != f.work:
+	case f.inside, f.atLaterWrites, f.AtFirst && n > 0, f.atWork && n != f.work, f.spares != nil && f.spares(step):
 		return false
 	case f.Action.Verb != wire.Fail:
 		return f.Store == "" || f.Store == step.Store && step.Writes

@@ -89,6 +89,9 @@ func Keeping(c Config, header string) Config {
 type Settle struct {
 	Within time.Duration // bound on the whole settling, from the last heal on
 	Every  time.Duration // wait between two attempts of an operation, shorter if Retry-After is; default 200ms
+
+	// Age lets more time pass for the claims of some keys, in their store. It may be nil.
+	Age func(ctx context.Context, keys []string, by, total time.Duration)
 }
 
 // Result is what a run returns in addition to the history.

@@ -27,6 +27,9 @@ const (
 	// longestUnclear is how long a client asks while it cannot tell whether the answers are final.
 	longestUnclear = 2 * time.Second
 
+	// agesAfter is how long a service has to free its blocked keys by itself.
+	agesAfter = 500 * time.Millisecond
+
 	// never is when an operation is due that stays open.
 	never = math.MaxInt64
 
@@ -48,6 +51,7 @@ type openOp struct {
 	atNS int64 // when the final answer came
 
 	unclearNS int64 // since when its answers have been unclear; 0 if the last one was not
+	blocked   bool  // the last answer was a refusal that is not final
 	refused   bool  // the last answer may mean "in progress"
 }
 
@@ -89,7 +93,8 @@ type settling struct {
 	first, last int64 // final answers; 0 before there is one
 	queued      bool  // retries had to wait long for each other
 	ramped      bool  // a phase was a ramp, which may have left a backlog
-	inVain      bool  // the service still refuses a key that has succeeded, so its refusals do not wait for claims to expire
+	aged        time.Duration
+	inVain      bool // the service still refuses a key that has succeeded, so its refusals do not wait for claims to expire
 }
 
 // end is when no more retry starts. A service that works through a backlog or a queue of retries, or limits them, gets time while it makes progress.
@@ -161,6 +166,26 @@ func (s *settling) round(ctx context.Context, open []openOp) {
 	}
 }
 
+// age doubles the age of the claims that block keys, once no other key has settled for a while. A large step could
+// also end the retention of a key.
+func (s *settling) age(ctx context.Context, open []openOp) {
+	limit := s.d.Settle.Within.Truncate(time.Second)
+	if s.d.Settle.Age == nil || s.aged >= limit || s.aged == 0 && time.Duration(s.d.now()-max(s.began, s.last)) < agesAfter {
+		return
+	}
+	var keys []string
+	for i := range open {
+		if o := &open[i]; o.blocked && !s.d.isCompleted(&o.op) {
+			keys = append(keys, o.op.Key)
+		}
+	}
+	if len(keys) > 0 {
+		by := min(max(s.aged, 2*time.Second), limit-s.aged)
+		s.aged += by
+		s.d.Settle.Age(ctx, keys, by, s.aged)
+	}
+}
+
 // retryAll returns the operations that have no final answer in the end.
 func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 	s := settling{d: d, clients: firstSettlers, began: d.now()}
@@ -181,6 +206,7 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 		}
 		open = slices.DeleteFunc(open, func(o openOp) bool { return o.done })
 		if len(open) > 0 {
+			s.age(ctx, open)
 			next := slices.MinFunc(open, func(a, b openOp) int { return cmp.Compare(a.due, b.due) })
 			if next.due == never || next.due > s.end() && d.meter.refused.Load() {
 				break
@@ -201,6 +227,7 @@ func (s *sender) retry(ctx context.Context, o *openOp) (served bool) {
 	o.n++
 	a, meaning := s.attempt(ctx, attemptPlan{op: &o.op, n: o.n, intended: s.d.now(), settle: true})
 	final := s.d.isFinal(&o.op, &a, meaning)
+	o.blocked = meaning == contract.AnswerRefused || meaning == contract.AnswerInFlight || meaning == contract.AnswerTryAgain
 	if o.refused = !final && meaning == contract.AnswerRefused; final {
 		o.done, o.atNS = true, a.DoneNS
 		s.d.progress.add(1)

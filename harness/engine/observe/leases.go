@@ -42,9 +42,12 @@ func (o *Observer) EndLeases(ctx context.Context, leases []effect.Lease) {
 
 // AgeClaims lets some more seconds pass for what the open window has written: its times go back, and its keys expire if
 // they had no more than the total to live. A store that refuses keeps its claims, which the caller then waits for.
-// It reports whether the window has any such time or key.
-func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) (has bool) {
+// It reports whether the window has any such time or key. With keys, only the rows that hold one of them age.
+func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration, of ...string) (has bool) {
 	w := o.window(ctx, effect.Tested)
+	if len(of) > 0 {
+		w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), func(c effect.Change) bool { return !slices.ContainsFunc(of, c.Holds) })
+	}
 	claims := o.Model().Claims(w, by)
 	o.mu.Lock()
 	defer o.mu.Unlock()

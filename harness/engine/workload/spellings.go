@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -70,6 +71,9 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 	if at := stringValue.FindStringSubmatchIndex(body); at != nil {
 		letter := body[at[4]]
 		out = append(out, same(*o, "string escapes", body[:at[4]]+fmt.Sprintf(`\u%04X`, letter)+body[at[5]:]))
+	}
+	if varied := (request.Request{Body: body}).Varied(o.Key, target.Token(o.Key)); len(varied) > 0 && !e.Has(target.Other) && !b.contract.Traced {
+		out = append(out, other(*o, "another value", varied[b.rnd.IntN(len(varied))].Body))
 	}
 	out = append(out, other(*o, "one member more", withMember(body, "note", "1")))
 	return append(out, b.objectVariants(*o)...)

@@ -3,6 +3,9 @@ package contract
 // AuditsReplays reports whether a profile has each replay write an audit row of its own kind.
 func AuditsReplays(profile string) bool { return profile == profileADR0138.Name }
 
+// HasTiers reports whether a profile lets a team choose routes that work on while their key store is away.
+func HasTiers(profile string) bool { return profile == profileADR0138.Name }
+
 // profileADR0138 is the bundled server's contract, for other servers that follow it.
 var profileADR0138 = Profile{
 	Name:   "adr0138",
@@ -20,7 +23,7 @@ var profileADR0138 = Profile{
 		{Situation: AfterFailure, Does: Refuses, Status: []int{409}, Code: "idempotency_previous_failed", Source: "a failed key stays failed"},
 		{Situation: KeyMissing, Does: Executes, Source: "handled as if there were no middleware"},
 		{Situation: KeyMalformed, Does: Refuses, Status: []int{400}, Source: "keys are UUIDs"},
-		{Situation: StoreUnreachable, Does: Refuses, Status: []int{503}, Source: "an endpoint that moves money fails closed"},
+		{Situation: StoreUnreachable, Does: Refuses, Status: anyFailure, Source: "an endpoint that moves money fails closed; without the database, a request may fail before its claim"},
 		{Situation: OtherUser, Does: Executes, Source: "the scope of a key is user and endpoint"},
 		{Situation: SimilarKey, Does: Executes, Source: "it is a fresh key"},
 		{Situation: Respelled, Does: Replays, Source: "the hash is over the values"},

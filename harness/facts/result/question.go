@@ -32,6 +32,7 @@ const (
 	OpenDuty          QuestionKind = "open-duty"          // no stage has done something that the route needs
 	InFlow            QuestionKind = "in-flow"            // two recorded steps do the same work, or their order matters
 	NarrowKey         QuestionKind = "narrow-key"         // a number acts as the key, and may be unique only for one sender
+	FailsOpen         QuestionKind = "fails-open"         // a route works on while its key store is away
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 
@@ -90,12 +91,14 @@ const (
 	FieldOnce        = "once"
 	FieldNotCompared = "not_compared"
 	FieldMayRepeat   = "may_repeat"
+	FieldMayFailOpen = "may_fail_open"
 	FieldUntested    = "untested"
 )
 
 // Declares reports whether saved facts can be judged with the fix. Any other fix needs a new run.
 func (f Fix) Declares() bool {
 	return IsTried(f) || slices.Contains([]string{FieldOnce, FieldNotCompared, FieldMayRepeat, FieldUntested}, f.Field) ||
+		f.Field == FieldMayFailOpen && f.List ||
 		f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}") || f.Line() == "mail: {may_be: lost}"
 }
 

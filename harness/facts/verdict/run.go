@@ -53,6 +53,8 @@ type Run struct {
 	Failures []Failure `json:"failures,omitempty"` // the attempts without a success, by status and text
 	Ramps    []Ramp    `json:"ramps,omitempty"`
 
+	Explored []Explored `json:"explored,omitempty"`
+
 	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 
 	Network Network  `json:"network,omitzero"`

@@ -31,6 +31,7 @@ type Source struct {
 	NotCompared []string `json:"not_compared,omitempty"`
 	MayLoseAt   []string `json:"may_lose_at,omitempty"` // the names under calls that have may_be: lost
 	MayRepeat   []string `json:"may_repeat,omitempty"`
+	MayFailOpen []string `json:"may_fail_open,omitempty"`
 	Untested    []string `json:"untested,omitempty"`
 	Rest        string   `json:"rest,omitempty"` // a digest of its other fields
 

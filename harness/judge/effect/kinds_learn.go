@@ -24,8 +24,8 @@ func learnKinds(f Facts) rowKinds {
 		column := f.Declared.kindsOf(table)
 		if leavesOutWork && repeated[table] > 0 && f.mayHoldKinds(table) {
 			// A number may also count or measure, so the profile or the file must say that there are kinds. After a
-			// rewind, each id would look like a code.
-			codes := (f.Declared.AuditsReplays || column.declared) && !f.Declared.Rewound
+			// rewind an id looks like a code, unless a second repetition shows that it counts on.
+			codes := (f.Declared.AuditsReplays || column.declared) && (!f.Declared.Rewound || len(repetitions) > 1)
 			column = column.learn(insertedInto(table, executions, codes), insertedInto(table, repetitions, codes))
 		}
 		if column.declared || column.work != nil {

@@ -99,7 +99,7 @@ func (ix *index) judgeWorkInOutage(res *checked) {
 			if a.answer() == contract.AnswerFresh && !sc.knownToOtherStore(a, w.began) {
 				v := sc.violation(fmt.Sprintf("%s was answered %s to operation %d during %s.", sc, a.describe(), a.op.id, w.name), a)
 				v.Harm = "A request was executed while the key store was down"
-				v.Sentence += " If its route may do that, write fails_open: true."
+				v.Sentence += " If its route may do that, name it under may_fail_open."
 				v.Expected, v.Seen = "a refusal, and no execution", a.describe()
 				res.addViolationIn(ix.outagesOver(a), v)
 			}

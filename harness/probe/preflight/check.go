@@ -43,8 +43,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
 	c.suspect, c.mayDecide = l.suspect, l.MayDecide
-	c.scheduler, c.servers = l.HasScheduler, serversFor(needs)
-	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
+	c.scheduler, c.findsProfile, c.servers = l.HasScheduler, l.FindsProfile, serversFor(needs)
+	c.learned, c.replay, c.starts, c.ofRoute = l.Learn, l.Replay, starts, l.OfRoute
 	if lease.Reloaded {
 		c.beginReloaded()
 	}
@@ -124,7 +124,7 @@ func (c *targetCheck) noteReplicas(ctx context.Context) {
 // run goes through the steps, until one fails.
 func (c *targetCheck) run(ctx context.Context) error {
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.startFurther, c.noteStart, c.measureSleeps, c.sendFirstToAll, c.checkDatabase, c.sendAgain, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.startFurther, c.noteStart, c.measureSleeps, c.sendFirstToAll, c.checkDatabase, c.sendAgain, c.recogniseProfile, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.tryWithoutKeyStore, c.predict} {
 		var limit throttle.Error
 		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil

@@ -33,6 +33,7 @@ type targetCheck struct {
 	controlled func(Controls) bool                  // may be nil
 	idle       func(does string)                    // may be nil
 	learned    func(calibration.Calibration)        // may be nil
+	ofRoute    func(result.Fix) result.Fix          // may be nil
 	replay     *Replay                              // may be nil
 	started    time.Time
 	failed     bool
@@ -56,6 +57,7 @@ type targetCheck struct {
 	sent        map[fault.Target]int64 // see beginFresh
 	controls    controls.Set
 	model       *effect.Model // of the controls; nil before them
+	keyStore    effect.KeyStore
 	invented    invented
 	answer      service.Answer // to the first request
 	again       service.Answer // to its repetition
@@ -67,7 +69,8 @@ type targetCheck struct {
 	silentStart bool           // see Serving
 	tableless   bool           // the target file has no schema, and the database has no table, or not those of the evidence
 
-	triedSleeps bool // it has sent an operation at each speed
+	findsProfile bool // see Listener
+	triedSleeps  bool // it has sent an operation at each speed
 }
 
 func newCheck(ops operation.Runner, p operation.Purpose) *targetCheck {

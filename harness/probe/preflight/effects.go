@@ -50,6 +50,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		o.NotChecked("files in the working directory, because other stages ran there at the same time; --parallel 1 looks at them")
 	}
 	c.controls, c.invented, c.model = learner.Set(), inventedIn(o), o.Model()
+	c.keyStore = effect.KeyStoreOf(o.Facts())
 	c.Target.Redactor().Learn(o.Facts()) // the notes quote rows
 	if why := cmp.Or(passesAllOn(c.Target, o.Facts().Controls), dropsAll(c.Target, o.Facts(), logs.Errors())); why != "" {
 		c.failed, c.refused, c.whyRefused = true, &refusal{target: c.Target}, why

@@ -32,6 +32,10 @@ type Listener struct {
 	Failed func(Failure)
 	// Replay is compared with the first request. It is nil unless that was recorded.
 	Replay *Replay
+	// FindsProfile lets the check end with a repair that names a profile.
+	FindsProfile bool
+	// OfRoute turns a line about the answers of a service into one about those of this route. It may be nil.
+	OfRoute func(result.Fix) result.Fix
 	// Start says which processes the check gets.
 	Start Start
 }

@@ -27,6 +27,8 @@ type Repair struct {
 	Why  string // what was seen, as a sentence
 	Line string // what the file gets; "" if the test only begins again
 
+	Profile string // that the line names; "" for other repairs
+
 	edit edit
 	// proof says whether a successful request was also executed. It is nil if the repair leaves the operation as it is.
 	proof func(first, this execution) bool
@@ -43,6 +45,13 @@ type Repair struct {
 
 // WritesNothing reports whether the test only begins again.
 func (r Repair) WritesNothing() bool { return r.Line == "" }
+
+// fits reports whether the repair can be written into a file of this form.
+func (r Repair) fits(file string) bool {
+	data, err := specfile.Read(file)
+	_, done := r.edit(file, string(data))
+	return err == nil && done
+}
 
 // Write changes a target file. Repairs are written in their order.
 func (r Repair) Write(file string) error {

@@ -73,7 +73,8 @@ type Options struct {
 	P99       time.Duration // adds a gate on the service time of undisturbed requests, if not 0
 	MaxErrors *float64      // overrides the scenario's limit on errors; nil keeps it
 
-	lender *Lender // nil when shares are merged
+	lender         *Lender // nil when shares are merged
+	waitsForClaims bool    // see claimAgeing
 }
 
 // Send is loadgen.Run for a plan that can be shared out.

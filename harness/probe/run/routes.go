@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // checkRoutes takes each route out of the load whose new requests do not succeed. Such a run cannot pass.
@@ -27,7 +30,7 @@ func (r *run) checkRoutes(ctx context.Context) error {
 		}
 		if why != "" {
 			r.Scenario = r.Scenario.Without(name)
-			r.facts.Doubts = append(r.facts.Doubts, NoLoad(r.Target.RouteName(e), why))
+			r.facts.Doubts = append(r.facts.Doubts, NoLoad(target.NameOfRoute(r.Target, e), why))
 		}
 	}
 	r.input.Spec = r.Scenario.Workload
@@ -48,4 +51,20 @@ func (r *run) checkRoute(ctx context.Context, e *target.Endpoint) (why string, e
 // NoLoad is the doubt about a protected route that a run has left out.
 func NoLoad(route, why string) string {
 	return fmt.Sprintf("%s got no load: %s. If it needs none, write untested: [%q]", route, why, route)
+}
+
+// aimAtKeys gives each fault on the key store the table that the controls have shown. Without one, the fault is left out.
+func (r *run) aimAtKeys(context.Context) error {
+	isOpen := func(f fault.Spec) bool { return f.Target() == fault.Keys && f.Statement == "" }
+	if !slices.ContainsFunc(r.Scenario.Faults, isOpen) {
+		return nil
+	}
+	faults, statements := slices.Clone(r.Scenario.Faults), effect.KeyStoreOf(r.observer.Facts()).Statements()
+	for i := range faults {
+		if isOpen(faults[i]) {
+			faults[i].Statement = statements
+		}
+	}
+	r.Scenario.Faults = slices.DeleteFunc(faults, isOpen)
+	return r.saveScenario()
 }

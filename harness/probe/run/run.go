@@ -28,6 +28,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 
 // On is Run on a testbed of a pool. struck says that the faults of earlier probes had struck it.
 func On(ctx context.Context, lender Lender, o Options) (judged verdict.Run, struck bool, err error) {
+	asked := o
 	o.lender = &lender
 	if o, err = o.prepare(); err != nil {
 		return judged, false, err
@@ -35,6 +36,10 @@ func On(ctx context.Context, lender Lender, o Options) (judged verdict.Run, stru
 	judged, err = o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx) })
 	if r := lender.run; r != nil && r.shared {
 		struck, err = r.lease.Struck, errors.Join(err, r.giveBack(ctx, judged, err))
+	}
+	if err == nil && ctx.Err() == nil && lender.run.mayBeOfAgeing(judged.Verdict) {
+		asked.waitsForClaims, lender.run = true, nil
+		return On(ctx, lender, asked)
 	}
 	return judged, struck, err
 }
@@ -54,6 +59,7 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 	}
 	stages := []func(context.Context) error{
 		r.planForGates, // adds requests if the scenario has too few for a percentile
+		r.aimAtKeys,    // finds what an outage of the key store strikes
 		r.fillStocks,   // that the requests would use up
 		r.setUp,        // sends the requests that log in, or create what the operations need
 		r.buildPlan,    // fixes every operation before the first one is sent

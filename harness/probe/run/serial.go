@@ -109,8 +109,7 @@ func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, er
 		}
 		mirrored = r.controls.Mirror(ctx, controls.WithClient(r.client), of.controls)
 		r.controls.LearnRoutes(ctx, r.client, of.furtherRequests())
-		r.scarce, r.stocks = of.scarce, of.stocks
-		r.fill(ctx)
+		r.fill(ctx, of)
 	}
 	if err = r.setUp(ctx); !r.shared || len(r.Target.Setup) > 0 {
 		r.settle(ctx)

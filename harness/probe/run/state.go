@@ -39,8 +39,8 @@ type run struct {
 	shared    bool           // the testbed goes back to the pool, whose calibration the run takes
 	deadlocks int64          // before the traffic
 	pace      scenarios.Pace // that the scenario was fitted to
-	scarce    []string       // the routes that take from a stock which may not last
-	stocks    []string       // the places of those
+	stocks    []string       // the places from which requests take, and which may not last
+	aged      []string       // the keys whose claims were set back
 	mayRunOut bool           // some of those could not be filled
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run

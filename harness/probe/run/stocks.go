@@ -6,29 +6,23 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file keeps a balance or a stock from running out under load that the user has not measured out.
 
 // fillStocks raises the numbers from which the controls have taken, if they may not last.
 func (r *run) fillStocks(ctx context.Context) error {
-	if !r.Spread || r.shared {
-		return nil
+	f := r.fill(ctx, r)
+	r.stocks, r.mayRunOut = f.Scarce, f.MayRunOut
+	for _, place := range f.Filled {
+		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "filled", Value: place + ", which might have run out"})
 	}
-	controls := r.freshControls()
-	for _, route := range slices.Sorted(maps.Keys(controls)) {
-		if places := renew.ScarceFor(r.mostExecutions(), controls[route]...); places != nil {
-			r.scarce, r.stocks = append(r.scarce, route), append(r.stocks, places...)
-		}
-	}
-	if r.fill(ctx) {
+	if len(f.Filled) > 0 {
 		r.Scenario.Workload.Phases = slices.Clone(r.Scenario.Workload.Phases)
 		for i := range r.Scenario.Workload.Phases {
 			r.Scenario.Workload.Phases[i].Refused = 0 // such a request may now be covered
@@ -36,6 +30,20 @@ func (r *run) fillStocks(ctx context.Context) error {
 		r.input.Spec = r.Scenario.Workload
 	}
 	return r.saveScenario()
+}
+
+// fill raises what the controls of a run have taken from: of this one, or of the one that it mirrors.
+func (r *run) fill(ctx context.Context, of *run) renew.Filler {
+	f := renew.Filler{Ops: r.ops, Client: r.client, Executions: of.mostExecutions()}
+	if !r.Spread || r.shared {
+		return f
+	}
+	controls := of.freshControls()
+	for _, route := range slices.Sorted(maps.Keys(controls)) {
+		e, _ := r.Target.Endpoint(route)
+		f.Fill(ctx, e, controls[route])
+	}
+	return f
 }
 
 // mostExecutions leaves room for setup requests, and for keys that several users and routes get.
@@ -61,49 +69,6 @@ func (r *run) freshControls() map[string][][]effect.Change {
 		}
 	}
 	return byRoute
-}
-
-// fill lets each user send one request to each route that takes from a stock, and raises that. The user's own
-// queries may state what a stock is, and a store that runs already is not ours, so those stay as they are.
-func (r *run) fill(ctx context.Context) (filled bool) {
-	if len(r.scarce) > 0 && (len(r.Target.AlwaysQueries()) > 0 || r.Target.HasRunningStore() || r.Target.Running()) {
-		r.mayRunOut = true
-		return false
-	}
-	for _, route := range r.scarce {
-		e, _ := r.Target.Endpoint(route)
-		for _, user := range r.bed.Accounts.Users {
-			for _, s := range renew.Taken(r.execute(ctx, e, user), r.mostExecutions()) {
-				if !slices.Contains(r.stocks, s.Place.String()) {
-					continue
-				}
-				if s.Change.Store.HoldsKeys() || r.observer.Edit(ctx, s.Filled(r.mostExecutions())) != nil {
-					r.mayRunOut = true
-					continue
-				}
-				fact := verdict.Fact{Name: "filled", Value: s.Place.String() + ", which might have run out"}
-				filled, r.Facts = true, schedule.AddNew(slices.Clip(r.Facts), fact)
-			}
-		}
-	}
-	return filled
-}
-
-// execute returns the changes of one new request; nil if it fails.
-func (r *run) execute(ctx context.Context, e *target.Endpoint, user target.Account) []effect.Change {
-	var key string
-	ended, _ := r.ops.Run(ctx, operation.Operation{ // the traffic shows what keeps a request from working
-		Purpose: operation.Control,
-		Prepare: func(ctx context.Context) (err error) {
-			key, err = r.client.PrepareKeyAt(ctx, e, user)
-			return err
-		},
-		Send: func(ctx context.Context) (operation.Sent, error) {
-			_, err := r.client.Ask(ctx, r.urls()[0], e, target.Usual, user, key)
-			return operation.Sent{OtherRoutes: true}, err
-		},
-	})
-	return ended.Window.Changes
 }
 
 // noteRanOut names a stock that the traffic has used up.

@@ -82,26 +82,6 @@ func (r request) partOf(f values.Field) part {
 	return p
 }
 
-// nearest is a value of the same form and length: with another last digit, or else another last letter. It is value
-// itself if that has neither.
-func nearest(value string) string {
-	if other, isBool := map[string]string{"true": "false", "false": "true"}[value]; isBool {
-		return other
-	}
-	at := strings.LastIndexAny(value, "0123456789")
-	if at < 0 {
-		at = strings.LastIndexFunc(value, func(c rune) bool { return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' })
-	}
-	if at < 0 {
-		return value
-	}
-	c := value[at] + 1
-	if strings.Contains("9zZ", value[at:at+1]) {
-		c -= 2
-	}
-	return value[:at] + string(c) + value[at+1:]
-}
-
 // respelled is the same request with its members or fields in the opposite order, and JSON with more white space.
 func (r request) respelled() request {
 	var list []string

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	values "github.com/idemstorm/idemstorm/harness/facts/request"
 )
 
 // kind says which rule applies to a variation. Its numbers are saved.
@@ -98,10 +100,10 @@ func plan(usual request, key string) (list []variation, left int) {
 func (p part) mayVary() bool {
 	isID := p.in != inPath || strings.ContainsAny(p.value, "0123456789")
 	describesBody := p.in == inHeader && strings.HasPrefix(p.name, "Content-")
-	return isID && !describesBody && nearest(p.value) != p.value
+	return isID && !describesBody && values.Nearest(p.value) != p.value
 }
 
-func withNearest(value string) (first, second string) { return value, nearest(value) }
+func withNearest(value string) (first, second string) { return value, values.Nearest(value) }
 
 // varyPart changes the i-th part. If a generated value has given the request another form, it changes nothing.
 func varyPart(i int, values func(string) (first, second string)) func(request) (first, second sample) {

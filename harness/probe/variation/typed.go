@@ -7,13 +7,14 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
+	values "github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // withVariants adds to what a person has typed the values that a plan makes of it. They would give a password away.
 func withVariants(typed []redact.Typed) (all []redact.Typed) {
 	for _, v := range typed {
-		near := nearest(v.Value)
+		near := values.Nearest(v.Value)
 		for _, value := range []string{v.Value, near, url.QueryEscape(near)} {
 			all = append(all, redact.Typed{Field: v.Field, Value: value, Anywhere: v.Anywhere})
 		}

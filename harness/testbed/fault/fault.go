@@ -43,7 +43,7 @@ var Kinds = []Kind{
 	// The paths to the database.
 	refuse, reset, hang, slow, trickle, halfOpen, flapping,
 	// Single statements.
-	commitAckLost, statementDelay, errorShare,
+	commitAckLost, statementDelay, errorShare, keysRefuse,
 	// The servers.
 	replicaKill, replicaPause, replicaRestart, replicaClock, flagFlip, workerKill,
 	// After each durable effect of a request.
@@ -154,7 +154,7 @@ func (f *Fault) on() string {
 // affectedParts lists the parts of the system that the fault may affect. What stands behind all of them, such as PostgreSQL, affects both paths.
 func (s Spec) affectedParts() []history.Part {
 	switch s.On {
-	case Store:
+	case Store, Keys:
 		return []history.Part{history.PartStore}
 	case Database:
 		return []history.Part{history.PartDatabase}

@@ -63,6 +63,7 @@ const (
 	Redis           Target = "redis"    // the store of variants that claim there
 	Postgres        Target = "postgres" // the database server itself
 	Table           Target = "table"    // a table, by its name
+	Keys            Target = "keys"     // the table in which the service claims its keys
 	Pooler          Target = "pgbouncer"
 )
 
@@ -150,7 +151,8 @@ func ValidateAll(specs []Spec) error {
 
 // sharesTarget says whether two faults strike the same thing. Both must be complete.
 func (s Spec) sharesTarget(o Spec) bool {
-	sameTarget := s.On == o.On || (s.On == Both && o.isPath()) || (o.On == Both && s.isPath())
+	sameTarget := s.On == o.On || (s.On == Both && o.isPath()) || (o.On == Both && s.isPath()) ||
+		s.On == Keys && o.isPath() || o.On == Keys && s.isPath()
 	sameReplica := s.Replica == o.Replica || s.Replica == 0 || o.Replica == 0
 	return sameTarget && sameReplica
 }

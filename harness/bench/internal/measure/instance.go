@@ -24,6 +24,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
 )
 
 // instance is the service of a target file in one testbed.
@@ -32,6 +33,7 @@ type instance struct {
 	proxied  bool
 	dir      string
 	target   target.Target
+	state    *userdata.State // may be nil
 	bed      *testbed.Testbed
 	client   *service.Client
 	ops      operation.Runner
@@ -100,12 +102,16 @@ func (b *benchmark) addSubjects(dir string) (*bench.Service, error) {
 		add := func(suffix string) *instance {
 			name := []string{"target", "baseline"}[i] + suffix
 			in := &instance{name: name, dir: filepath.Join(dir, name), target: t, seed: b.random.Uint64()}
+			if i < len(b.States) {
+				in.state = b.States[i]
+			}
 			if len(t.LoadHosts()) > 0 {
 				in.limits = b.Limits
 			}
 			return in
 		}
-		result.Targets[i] = bench.Measured{Name: t.Name, File: t.File(), Digest: t.Digest()}
+		main, _ := t.Endpoint(contract.ServiceRoute)
+		result.Targets[i] = bench.Measured{Name: t.Name, Route: target.NameOfRoute(t, main), File: t.File(), Digest: t.Digest()}
 		s := &subject{Measured: &result.Targets[i], direct: add("")}
 		switch {
 		case t.Running() && t.Database.Listen != "":
@@ -157,13 +163,14 @@ func (in *instance) start(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	t, started := in.target, time.Now()
-	in.bed, err = testbed.Open(ctx, testbed.Options{
+	in.bed, err = testbed.OpenRecorded(ctx, testbed.Options{
 		Target: t, Program: o.Program, Dir: in.dir, Postgres: o.Postgres, Direct: !in.proxied, Follow: in.proxied,
 		Population: target.UserSpec{Users: 20, Cash: "1000000000.00", Seed: o.Seed},
-	})
+	}, in.state)
 	if err != nil {
 		return err
 	}
+	in.bed.Logins = testbed.NewLogins(in.bed)
 	in.ops = operation.New(in.bed)
 	in.client = in.ops.Client(operation.WarmUp)
 	if t.Running() || t.HasRunningStore() {

@@ -19,11 +19,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
 )
 
 // Options say what is measured. Targets, Dir, Time and Duplicates must be set.
 type Options struct {
 	Targets  []target.Target   // the target, then its baseline if it has one
+	States   []*userdata.State // with which the stores of each begin; nil for the data of their files
 	Postgres *testbed.Postgres // nil if all targets run already
 	Program  string            // path of idemstorm; "" is this program
 	Dir      string            // takes the logs of the services, without their secrets
@@ -92,6 +94,19 @@ func (o Options) Validate() error {
 		return errors.New("--baseline: needs the stage latency; add it to --only")
 	}
 	return nil
+}
+
+// Further returns the options for a route after the first. It gets a third of the time, and the stages that show its cost.
+func (o Options) Further() Options {
+	only := []string{stageLatency, stageStatements}
+	if len(o.Only) > 0 {
+		only = o.Only
+	}
+	o.Only, o.Time = only, max(o.Time/3, time.Second)
+	if !o.wants(stageRate) {
+		o.P99 = 0
+	}
+	return o
 }
 
 func (o Options) wants(stage string) bool {

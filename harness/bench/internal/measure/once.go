@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
@@ -37,8 +38,23 @@ func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 	if in.observer.FindWitness() != "" {
 		in.client.Captured = in.observer.Executions
 	}
+	in.fillStocks(ctx)
 	in.observer.KeepNetChanges(ctx)
 	_ = in.ops.Begin(ctx, operation.Load, nil) // only a new key can fail
+}
+
+// fillStocks raises each balance that a benchmark would use up.
+func (in *instance) fillStocks(ctx context.Context) {
+	var fresh [][]effect.Change
+	for _, w := range in.observer.Facts().Controls {
+		if w.Kind == effect.Fresh {
+			fresh = append(fresh, w.Changes)
+		}
+	}
+	main, _ := in.target.Endpoint(contract.ServiceRoute)
+	if in.observer.Active() {
+		(&renew.Filler{Ops: in.ops, Client: in.client, Executions: mostSamples}).Fill(ctx, main, fresh)
+	}
 }
 
 // severity orders the results of checks.

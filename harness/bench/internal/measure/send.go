@@ -107,7 +107,7 @@ func (b *batch) sendAt(ctx context.Context, zero time.Time) (out sent, err error
 		Ops:    [][]history.Operation{b.ops}, Last: last,
 	}
 	result, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: share.Traffic(), Targets: in.bed.URLs(), Headers: t.HeaderLines(in.bed.Accounts), Webhook: t.Webhook,
+		Plan: share.Traffic(), Targets: in.bed.URLs(), Headers: t.HeaderLines(in.bed.Accounts), Webhook: t.Webhook, Logins: in.bed.Logins,
 		KeyHeader: t.Key.Header, KeyPlaced: t.Key.In != target.KeyInHeader, Contract: in.client.Contract,
 		Writer: writer, Zero: zero, Limits: loadgen.Limits{Rate: in.limits.Rate},
 	})

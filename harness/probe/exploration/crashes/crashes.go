@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
@@ -82,6 +83,9 @@ func (x *crashRun) run(ctx context.Context, o Options) (schedule.CrashResult, er
 	}
 	if o.choose != nil {
 		faults = o.choose(x, faults)
+	}
+	if MayFailOpen(x.Opts.Target) && x.Observer.Active() {
+		faults = sparingKeyStore(faults, effect.KeyStoreOf(x.Observer.Facts()))
 	}
 	x.Ops.Configure(operation.Options{Crashing: true})
 	x.cuts = x.countCuts()

@@ -43,7 +43,7 @@ func (x *Searcher) StallInRounds(ctx context.Context, ages bool) (_ schedule.Res
 	}
 	places := slices.Compact([]int{claimed[0], claimed[len(claimed)/2], claimed[len(claimed)-1]})
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
-	x.Ages, keptOut = ages, true
+	keptOut = true
 	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
 		run, err := x.stall(ctx, s, places[n], x.claimEndsWithin())
 		if err != nil {
@@ -57,7 +57,7 @@ func (x *Searcher) StallInRounds(ctx context.Context, ages bool) (_ schedule.Res
 		runs := 0
 		return operation.UntilJudged(func() (schedule.Outcome, error) {
 			runs++
-			x.Ages = x.Ages && runs == 1
+			x.Ages = ages && runs == 1
 			return play(s, n)
 		})
 	})

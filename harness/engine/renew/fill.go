@@ -1,0 +1,67 @@
+package renew
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/engine/service"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// Filler keeps a balance or a stock from running out under load. It needs a runner that observes its testbed.
+type Filler struct {
+	Ops        operation.Runner
+	Client     *service.Client
+	Executions float64 // that a stock must last for
+
+	Scarce    []string // the places that might not have lasted
+	Filled    []string // those of them that were raised
+	MayRunOut bool     // some could not be
+}
+
+// Fill raises what the requests of an endpoint take from, for each user. controls are the changes of its fresh controls.
+// The user's own queries may state what a stock is, and a store that runs already is not ours, so those stay as they are.
+func (f *Filler) Fill(ctx context.Context, e *target.Endpoint, controls [][]effect.Change) {
+	t, users := f.Client.Target, f.Client.Bed.Accounts.Users
+	if len(t.StepsOf(e.Sender("", users[0].ID), target.SetupForKey)) > 0 && !t.Running() { // its setup may take from one too
+		controls = [][]effect.Change{f.execute(ctx, e, users[0]), f.execute(ctx, e, users[0])}
+	}
+	places := ScarceFor(f.Executions, controls...)
+	if f.Scarce = schedule.AddNew(f.Scarce, places...); len(places) == 0 {
+		return
+	}
+	if len(t.AlwaysQueries()) > 0 || t.HasRunningStore() || t.Running() {
+		f.MayRunOut = true
+		return
+	}
+	for _, user := range users {
+		for _, s := range Taken(f.execute(ctx, e, user), f.Executions) {
+			switch {
+			case !slices.Contains(places, s.Place.String()):
+			case s.Change.Store.HoldsKeys() || f.Ops.Observer().Edit(ctx, s.Filled(f.Executions)) != nil:
+				f.MayRunOut = true
+			default:
+				f.Filled = schedule.AddNew(f.Filled, s.Place.String())
+			}
+		}
+	}
+}
+
+// execute returns the changes of one new request and its setup.
+func (f *Filler) execute(ctx context.Context, e *target.Endpoint, user target.Account) []effect.Change {
+	ended, _ := f.Ops.Run(ctx, operation.Operation{ // the traffic shows what keeps a request from working
+		Purpose: operation.Control,
+		Prepare: func(context.Context) error { return nil },
+		Send: func(ctx context.Context) (operation.Sent, error) {
+			key, err := f.Client.PrepareKeyAt(ctx, e, user)
+			if err == nil {
+				_, err = f.Client.Ask(ctx, f.Client.Bed.URLs()[0], e, target.Usual, user, key)
+			}
+			return operation.Sent{OtherRoutes: true}, err
+		},
+	})
+	return ended.Window.Changes
+}

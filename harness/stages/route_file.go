@@ -31,6 +31,7 @@ type routeFile struct {
 	whole target.Target // of the user's file
 	found *foundFiles   // of all routes
 
+	relogin *target.Relogin   // of its way; nil for none
 	profile *preflight.Repair // with which its check has recognised one; nil for none
 }
 
@@ -50,6 +51,12 @@ func (r *routeFile) write() error {
 		return err
 	}
 	if r.of.kept != nil {
+		r.relogin = nil
+		if r.way.relogin != "" { // without it, an expired token ends the test of the route
+			if t, err := target.Parse(r.file, target.ForRoute(withFields(text, r.way.relogin), r.of.Name, r.whole.File())); err == nil {
+				r.relogin = &target.Relogin{Target: t, Saved: savedBy(r.of.kept.Session)}
+			}
+		}
 		text = withFields(text, r.way.fields)
 	}
 	err = os.WriteFile(r.own, target.ForRoute(text, r.of.Name, r.whole.File()), 0o600)
@@ -69,6 +76,7 @@ func (r *routeFile) load(file string) (target.Target, error) {
 	if r != nil {
 		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.whole.Start.Downloads
 		habit.PassPort(r.whole, own)
+		own = target.WithRelogin(own, r.relogin)
 	}
 	return own, err
 }

@@ -1,6 +1,8 @@
 package stages
 
 import (
+	"time"
+	"net/http"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
+	"github.com/idemstorm/idemstorm/harness/provider/browser"
 )
 
 // This file lists the ways in which a recorded request may do again what it did. The check of its route compares them.
@@ -19,6 +22,7 @@ type replayWay struct {
 	settings []record.Setting
 	session  record.Session // that the fields make anew; nil for none
 	redirect string         // matches a recorded answer that is a success only if the file says so, such as a 307; "" for none
+	relogin  string         // the fields of a way with a session, for the time when the recorded token has expired; "" for none
 	inMemory bool           // only one process knows it
 }
 
@@ -40,6 +44,9 @@ func replaysOf(w requestWriter, fields string, settings record.Settings) []repla
 		ways = append(ways, replayWay{fields: moved, settings: settings.Proven})
 	}
 	if loggingIn, err := w.fields(k.Request, k.Session); err == nil && len(k.Session) > 0 {
+		for i := range ways {
+			ways[i].relogin = loggingIn
+		}
 		// The log-in goes to the last process, and the replay to the first. So the first way needs a shared session.
 		for _, inMemory := range []bool{false, true} {
 			ways = append(ways, replayWay{fields: loggingIn, settings: settings.Proven, session: k.Session, inMemory: inMemory})
@@ -98,4 +105,21 @@ func loginOf(session record.Session) string {
 		routes = append(routes, step.Route)
 	}
 	return strings.Join(slices.Compact(routes), " and ")
+}
+
+// savedBy is what each request of a session has given in the recording, under the names that its fields have.
+func savedBy(session record.Session) map[int]map[string]string {
+	var given renewed
+	all := map[int]map[string]string{}
+	for i, step := range session {
+		all[i] = map[string]string{}
+		for name, place := range given.add(step) {
+			all[i][name] = step.Values[place]
+		}
+		for _, pair := range step.Cookies {
+			name, _, _ := strings.Cut(pair, "=")
+			browser.Jar(all[i]).Keep([]*http.Cookie{{Name: name, Path: "/", Raw: pair}}, "/", time.Time{})
+		}
+	}
+	return all
 }

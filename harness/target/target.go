@@ -110,6 +110,7 @@ type Target struct {
 	redactor        *redact.Redactor
 	learned         *learned
 	renewal         *renewal.Choice
+	relogin         *Relogin
 	prefersPostgres bool          // see SQLRunsInMySQL
 	wantsPreloads   bool          // see WithPreloads
 	measuredEffects time.Duration // see WithEffects

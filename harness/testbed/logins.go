@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/provider/browser"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -20,13 +22,17 @@ type loginID struct {
 	ofRun bool
 }
 
-// login is what those requests have saved.
+// login is what some setup requests have saved.
 type login struct {
-	loginID
-	places  []int
+	of      *target.Target // which has those requests
 	key     string
 	account target.Account
 	values  map[string]string // as at first
+	gave    map[int][]string  // the names of the tokens and cookies among them, by the place of their request
+	tried   time.Time         // when it was last sent
+
+	ofKey    bool
+	recorded *target.Relogin // nil if the testbed has sent it
 }
 
 // Logins gets new tokens for those that have expired. Requests are planned with the first ones, and Current replaces
@@ -34,29 +40,74 @@ type login struct {
 type Logins struct {
 	bed     *Testbed
 	current atomic.Pointer[strings.Replacer] // nil before the first renewal
+	off     atomic.Bool
 
 	mu     sync.Mutex // guards the following
 	all    []*login
-	newest map[string]string   // by each earlier token
-	tried  map[int64]time.Time // when each user has last logged in
-	gotNew map[int64]time.Time // and got a new token
+	newest map[string]string // by each earlier token
 }
 
-// NewLogins returns those for Testbed.Logins.
-func NewLogins(b *Testbed) *Logins {
-	return &Logins{bed: b, newest: map[string]string{}, tried: map[int64]time.Time{}, gotNew: map[int64]time.Time{}}
+func newLogins(b *Testbed) *Logins {
+	l := &Logins{bed: b}
+	l.forget()
+	return l
 }
 
-// shortestToken is for how long a token is taken to last at least. An earlier 401 has another cause.
-const shortestToken = time.Second
+const (
+	// shortestToken is for how long a token is taken to last at least. An earlier 401 has another cause.
+	shortestToken = time.Second
+	// keysWithLogin bounds the log-ins of single keys that are kept, the latest ones.
+	keysWithLogin = 32
+)
 
-func (l *Logins) add(done *login) {
+// forget follows a rewind, which may have removed the sessions.
+func (l *Logins) forget() {
 	if l == nil {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.all, l.tried[done.user] = append(l.all, done), time.Now()
+	l.all, l.newest = nil, map[string]string{}
+	l.current.Store(nil)
+}
+
+// add keeps a log-in that has just been sent. saved has what each of its requests has given.
+func (l *Logins) add(done *login, saved map[int]map[string]string) {
+	if l == nil {
+		return
+	}
+	done.gave, done.tried = tokensOf(done, saved), time.Now()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(done.gave) > 0 {
+		l.all = append(l.all, done)
+	}
+	isOfKey := func(other *login) bool { return other.ofKey }
+	if oldest := slices.IndexFunc(l.all, isOfKey); oldest >= 0 && len(l.all)-oldest > keysWithLogin {
+		l.all = slices.Delete(l.all, oldest, oldest+1)
+	}
+}
+
+// tokensOf leaves out the cookies of a single key, since one may name its cart.
+func tokensOf(done *login, saved map[int]map[string]string) map[int][]string {
+	gave := map[int][]string{}
+	for place, values := range saved {
+		names := done.of.Credentials(place)
+		if !done.ofKey {
+			names = append(names, browser.Jar(values).Entries()...)
+		}
+		if len(names) > 0 {
+			gave[place] = names
+		}
+	}
+	return gave
+}
+
+// Stop ends the renewals, for an experiment that must see a lost session.
+func (l *Logins) Stop() {
+	if l != nil {
+		l.off.Store(true)
+	}
 }
 
 // Renewed reports whether any token was replaced.
@@ -64,10 +115,13 @@ func (l *Logins) Renewed() bool { return l != nil && l.current.Load() != nil }
 
 // Current replaces each token in a text by its newest successor.
 func (l *Logins) Current(text string) string {
-	if !l.Renewed() {
+	if l == nil {
 		return text
 	}
-	return l.current.Load().Replace(text)
+	if newest := l.current.Load(); newest != nil {
+		return newest.Replace(text)
+	}
+	return text
 }
 
 func (l *Logins) renew(values map[string]string) map[string]string {
@@ -81,26 +135,68 @@ func (l *Logins) renew(values map[string]string) map[string]string {
 	return values
 }
 
-// Send calls send, and once more if that has got a 401 and the user has a newer token.
-func (l *Logins) Send(ctx context.Context, user int64, send func() (status int)) {
-	if sent := time.Now(); send() == http.StatusUnauthorized && l.Renew(ctx, user, sent) {
-		send()
+// Send puts the newest tokens into the headers of a request, and calls send. After a 401 for an expired token, it does both again.
+func (l *Logins) Send(ctx context.Context, headers http.Header, send func() (status int)) {
+	attempt := func() int {
+		if l.Renewed() {
+			for name, values := range headers {
+				headers[name] = nil // another request may have the same list
+				for _, value := range values {
+					headers[name] = append(headers[name], l.Current(value))
+				}
+			}
+		}
+		return send()
+	}
+	switch status := attempt(); {
+	case l == nil:
+	case status == http.StatusUnauthorized && l.Renew(ctx, fmt.Sprint(headers)):
+		attempt()
+	case status/100 == 2:
+		target.ReloginOf(l.bed.Target).NoteSuccess()
 	}
 }
 
-// Renew follows a 401. It reports whether the user has a token that is newer than the request.
-func (l *Logins) Renew(ctx context.Context, user int64, sent time.Time) bool {
-	if l == nil {
+// Renew follows a 401 for a request with some headers. It reports whether one of their tokens has a successor.
+func (l *Logins) Renew(ctx context.Context, headers string) bool {
+	if l == nil || l.off.Load() {
 		return false
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, of := range []int64{user, 0} { // 0 stands for the run
-		if l.gotNew[of].Before(sent) && time.Since(l.tried[of]) >= shortestToken {
-			l.logIn(ctx, func(done *login) bool { return done.user == of })
+	if l.Current(headers) != headers { // another request has met the expiry first
+		return true
+	}
+	l.addRecorded()
+	for _, done := range slices.Backward(l.all) {
+		if time.Since(done.tried) >= shortestToken && l.isIn(headers, done) {
+			l.logIn(ctx, done)
+			break
 		}
-		if l.gotNew[of].After(sent) {
-			return true
+	}
+	return l.Current(headers) != headers
+}
+
+// addRecorded adds the log-in of a recording, once its token has worked.
+func (l *Logins) addRecorded() {
+	r := target.ReloginOf(l.bed.Target)
+	if !r.HasWorked() || slices.ContainsFunc(l.all, func(done *login) bool { return done.recorded == r }) {
+		return
+	}
+	done := &login{of: &r.Target, account: l.bed.Accounts.Users[0], values: map[string]string{}, recorded: r}
+	for _, values := range r.Saved {
+		maps.Copy(done.values, values)
+	}
+	done.gave = tokensOf(done, r.Saved)
+	l.all = append(l.all, done)
+}
+
+func (l *Logins) isIn(headers string, done *login) bool {
+	for _, names := range done.gave {
+		for _, name := range names {
+			if token := l.Current(done.values[name]); token != "" && strings.Contains(headers, token) {
+				return true
+			}
 		}
 	}
 	return false
@@ -110,33 +206,29 @@ func (l *Logins) Renew(ctx context.Context, user int64, sent time.Time) bool {
 func (l *Logins) RenewAll(ctx context.Context) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.logIn(ctx, func(*login) bool { return true })
+	for _, done := range l.all {
+		l.logIn(ctx, done)
+	}
 }
 
 // logIn repeats only the requests that have given a token, since others may do work. A refusal leaves the old token.
-func (l *Logins) logIn(ctx context.Context, chosen func(*login) bool) {
+func (l *Logins) logIn(ctx context.Context, done *login) {
 	client := newSetupClient()
 	defer client.CloseIdleConnections()
 	client.Timeout = setupWithin
-	for _, done := range l.all {
-		for _, place := range done.places {
-			names := l.bed.Target.Credentials(place)
-			if len(names) == 0 || !chosen(done) {
-				continue
-			}
-			old := l.renew(done.values)
-			sent := maps.Clone(old)
-			maps.DeleteFunc(sent, func(name, _ string) bool { return slices.Contains(names, name) })
-			saved, err := l.bed.sendSetup(ctx, client, place, done.account.Headers, target.Values{Key: done.key, Saved: sent})
-			l.tried[done.user] = time.Now()
-			for _, name := range names {
-				if err == nil && saved[name] != old[name] {
-					l.replace(old[name], saved[name])
-					l.gotNew[done.user] = time.Now()
-				}
+	for _, place := range slices.Sorted(maps.Keys(done.gave)) {
+		names, old := done.gave[place], l.renew(done.values)
+		sent := maps.Clone(old)
+		maps.DeleteFunc(sent, func(name, _ string) bool { return slices.Contains(names, name) })
+		saved, err := l.bed.sendSetupOf(ctx, done.of, client, place, done.account.Headers, target.Values{Key: done.key, Saved: sent})
+		for _, name := range names {
+			if err == nil && saved[name] != old[name] && saved[name] != "" && old[name] != "" {
+				l.bed.Target.Redactor().Learn(http.Header{"Authorization": {saved[name]}})
+				l.replace(old[name], saved[name])
 			}
 		}
 	}
+	done.tried = time.Now()
 }
 
 func (l *Logins) replace(old, now string) {

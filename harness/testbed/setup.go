@@ -32,7 +32,7 @@ const (
 // setup is what the setup requests of a testbed have saved.
 type setup struct {
 	mu     sync.Mutex
-	logins map[loginID]*login // nil before the first request
+	logins map[loginID]map[string]string // what they have saved; nil before the first request
 	keys   target.Saved
 	took   time.Duration // see SetupTook
 
@@ -51,6 +51,7 @@ func (b *Testbed) ForgetSetup() {
 	b.setup.mu.Lock()
 	defer b.setup.mu.Unlock()
 	b.setup.logins = nil
+	b.Logins.forget()
 }
 
 // Saved is what the setup requests have saved for a sender.
@@ -80,7 +81,7 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 
 	// send sends some requests, one after the other, and returns the values with those known before.
 	send := func(ctx context.Context, places []int, sender target.Sender, known map[string]string) (map[string]string, error) {
-		values := maps.Clone(known)
+		values, gave := maps.Clone(known), map[int]map[string]string{}
 		for _, place := range places {
 			if limit != nil {
 				if err := limit.Wait(ctx); err != nil {
@@ -92,12 +93,13 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 			gaveUp := throttle.Do(ctx, func() (bool, string) {
 				within, cancel := context.WithTimeout(ctx, time.Duration(clients)*setupWithin)
 				defer cancel()
-				b.Logins.Send(within, sender.User, func() (status int) {
+				for range 2 { // again with a new token, if the old one has expired
 					v := target.Values{Key: sender.Key, Saved: b.Logins.renew(values)}
 					saved, err = b.sendSetup(within, client, place, users[sender.User].Headers, v)
-					refused, _ := errors.AsType[refusedStep](err)
-					return refused.status
-				})
+					if refused, _ := errors.AsType[refusedStep](err); refused.status != http.StatusUnauthorized || !b.Logins.Renew(within, fmt.Sprint(v.Saved)) {
+						break
+					}
+				}
 				if err == nil && len(b.Replicas) > 0 {
 					b.Attached().Served.Add(b.Replicas[len(b.Replicas)-1].Process())
 				}
@@ -110,8 +112,11 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 			if err = cmp.Or(gaveUp, err); err != nil {
 				return nil, err
 			}
+			gave[place] = saved
 			maps.Copy(values, saved)
 		}
+		ofKey := len(places) > 0 && slices.Equal(places, b.Target.StepsOf(sender, target.SetupForKey))
+		b.Logins.add(&login{of: &b.Target, key: sender.Key, account: users[sender.User], values: values, ofKey: ofKey}, gave)
 		return values, nil
 	}
 	name := func(user int64) string {
@@ -121,22 +126,20 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 		return strconv.FormatInt(user, 10)
 	}
 	if s.logins == nil {
-		s.logins, s.keys = map[loginID]*login{}, target.Saved{}
+		s.logins, s.keys = map[loginID]map[string]string{}, target.Saved{}
 	}
 
 	// logIn sends the requests of a user or of the run, unless that was done, and returns their values.
 	logIn := func(id loginID, places []int, user int64, known map[string]string) (map[string]string, error) {
 		if s.logins[id] == nil {
-			l := &login{loginID: id, places: places, key: b.Target.Key.NewKey(), account: users[user]}
-			var err error
 			known[target.UserField] = name(user)
-			if l.values, err = send(ctx, places, target.Sender{Key: l.key, User: user}, known); err != nil {
+			values, err := send(ctx, places, target.Sender{Key: b.Target.Key.NewKey(), User: user}, known)
+			if err != nil {
 				return nil, err
 			}
-			s.logins[id] = l
-			b.Logins.add(l)
+			s.logins[id] = values
 		}
-		return s.logins[id].values, nil
+		return s.logins[id], nil
 	}
 	first, ofUsers := b.Accounts.Users[0].ID, target.Saved{}
 	for _, sender := range senders {
@@ -236,11 +239,17 @@ func (limitedError) Error() string { return throttle.TooLittle }
 
 // sendSetup sends one setup request, to the last server process, and reads the values from its answer.
 func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int, user map[string]string, v target.Values) (map[string]string, error) {
+	return b.sendSetupOf(ctx, &b.Target, client, place, user, v)
+}
+
+func (b *Testbed) sendSetupOf(
+	ctx context.Context, t *target.Target, client *http.Client, place int, user map[string]string, v target.Values,
+) (map[string]string, error) {
 	urls := b.URLs()
 	if b.setup.atFirst.Load() {
 		urls = urls[:1]
 	}
-	req, err := b.Target.SetupRequest(place, urls[len(urls)-1], user, v)
+	req, err := t.SetupRequest(place, urls[len(urls)-1], user, v)
 	if err != nil {
 		return nil, err
 	}
@@ -258,9 +267,9 @@ func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int,
 	if resp.StatusCode == http.StatusTooManyRequests {
 		return nil, limitedError{resp.Header.Get("Retry-After")}
 	}
-	saved, err := b.Target.ReadSetup(place, resp, body)
+	saved, err := t.ReadSetup(place, resp, body)
 	if err == nil {
-		err = b.Target.ReadSetupCalls(place, calls.Take(), saved)
+		err = t.ReadSetupCalls(place, calls.Take(), saved)
 	}
 	if err != nil {
 		return nil, refusedStep{fmt.Errorf("%s: %w", b.Target.File(), b.withCallTrouble(err)), place, resp.StatusCode}

@@ -195,6 +195,7 @@ func (b *Testbed) omitFromOpen(began time.Time) { b.openTook -= time.Since(began
 // Prepare is Open without the server processes. The database has its tables, and the users exist.
 func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	b = &Testbed{Target: o.Target, options: o, Accounts: o.Target.ListedAccounts()}
+	b.Logins = newLogins(b)
 	b.sessions.Keys = cookieKeys(o.Target)
 	b.enterWorkDir()
 	b.trackJobs()

@@ -237,6 +237,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		if list[i].Fault = cmp.Or(list[i].Fault, r.Rounds); r.Stalled && list[i].Checks[0] == "at-most-once" {
 			list[i].Cause = cmp.Or(list[i].Cause, Cures["zombie-fenced"])
 		}
+		if r.Stalled && list[i].Checks[0] == "executed-not-refused" {
+			list[i].Cause = cmp.Or(list[i].Cause, commitsAfterRefusal)
+		}
 		if stepless := r.Rounds != "" || r.Steps == 0; stepless && !r.Stalled && list[i].Cause == "" {
 			list[i].Cause, list[i].Usual = list[i].usualInRace(), true
 		}

@@ -443,6 +443,9 @@ const (
 	keptDespiteRefusal = "The service commits the work, and then refuses the request. Check the key and the request first, or roll the work back."
 )
 
+const commitsAfterRefusal = "A retry was told that the slow request had failed, and that request then committed. The client will use a new key. " +
+	"Retire the claim before that answer, and check in the transaction that the claim is still its own."
+
 const jobNotDone = "The service answers 202, and its job is never queued or stops half-way. " +
 	"Save the job together with the request, and let a job that fails run again."
 

@@ -35,7 +35,12 @@ type Client struct {
 
 	sent atomic.Int64                      // counts requests
 	hear func(request, answer http.Header) // may be nil
+
+	loggedIn func(context.Context, http.Header, func() (status int)) // may be nil
 }
+
+// SendLoggedIn lets a function make each attempt, which repeats one whose token has expired.
+func SendLoggedIn(c *Client, send func(context.Context, http.Header, func() (status int))) { c.loggedIn = send }
 
 // HearHeaders shows a function the headers of each attempt that is answered.
 func HearHeaders(c *Client, hear func(request, answer http.Header)) { c.hear = hear }
@@ -81,7 +86,17 @@ func (c *Client) sendOnce(ctx context.Context, cs Case, r Request) (a Attempt) {
 	defer func() { a.DoneNS = int64(time.Since(cs.Began)) }()
 	header := c.header(cs, r)
 	a.Trace = history.TraceID(header.Get(history.TraceHeader))
-	resp, err := trigger.Send(ctx, c.HTTP, trigger.Attempt{Method: r.Method, URL: c.URL() + r.Path, Header: header, Body: []byte(r.Body)})
+	var resp trigger.Reply
+	var err error
+	send := func() int {
+		resp, err = trigger.Send(ctx, c.HTTP, trigger.Attempt{Method: r.Method, URL: c.URL() + r.Path, Header: header, Body: []byte(r.Body)})
+		return resp.Status
+	}
+	if c.loggedIn == nil {
+		send()
+	} else {
+		c.loggedIn(ctx, header, send)
+	}
 	if err != nil {
 		return a
 	}

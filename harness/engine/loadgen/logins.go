@@ -1,18 +1,18 @@
 package loadgen
 
 import (
+	"fmt"
 	"context"
 	"maps"
 	"net/http"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 )
 
 // Logins replaces the tokens of a plan when they have expired.
 type Logins interface {
-	// Renew follows a 401. It reports whether the user has a token that is newer than the request.
-	Renew(ctx context.Context, user int64, sent time.Time) bool
+	// Renew follows a 401 for a request with some headers. It reports whether one of their tokens has a successor.
+	Renew(ctx context.Context, headers string) bool
 	Renewed() bool
 	Current(header string) string
 }
@@ -31,6 +31,6 @@ func (d *driver) loggedIn(o *history.Operation) *history.Operation {
 }
 
 // hasExpired reports whether an attempt was refused for a token that has now been replaced.
-func (d *driver) hasExpired(ctx context.Context, o *history.Operation, a *history.Attempt, prepared int64) bool {
-	return a.Status == http.StatusUnauthorized && d.Logins != nil && d.Logins.Renew(ctx, o.User, d.Zero.Add(time.Duration(prepared)))
+func (d *driver) hasExpired(ctx context.Context, sent *history.Operation, a *history.Attempt) bool {
+	return a.Status == http.StatusUnauthorized && d.Logins != nil && d.Logins.Renew(ctx, fmt.Sprint(sent.Headers))
 }

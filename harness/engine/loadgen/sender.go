@@ -27,7 +27,7 @@ type sender struct {
 	latency  *stats.Recorder
 	groups   map[[2]string]string // latency groups by route and answer
 	request  []byte
-	prepared int64 // when that was written
+	sent *history.Operation // the last one, with the tokens that it had
 	answers  *answerFilter
 	second   *sender // of the client's second connection, for twins; nil until there are any
 }
@@ -87,7 +87,7 @@ func (s *sender) attempt(ctx context.Context, t attemptPlan) (history.Attempt, c
 	replica := s.replicaOf(t.op, t.n)
 	a := history.Attempt{Op: t.op.ID, N: t.n, Replica: replica + 1, IntendedNS: t.intended, Settle: t.settle}
 	planned := a
-	if s.exchange(ctx, &t, &a); s.d.hasExpired(ctx, t.op, &a, s.prepared) { // it has tested nothing, and the log-in is no latency
+	if s.exchange(ctx, &t, &a); s.d.hasExpired(ctx, s.sent, &a) { // it has tested nothing, and the log-in is no latency
 		t.ready, t.late, t.intended = nil, nil, s.d.now()
 		a = planned
 		a.IntendedNS = t.intended
@@ -148,8 +148,8 @@ func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun
 	if _, own := t.op.Headers[history.TraceHeader]; !own && s.d.Traces != "" {
 		trace = history.Trace(s.d.Traces, t.op.ID, t.n)
 	}
-	s.prepared = begun
 	op := s.d.loggedIn(t.op)
+	s.sent = op
 	if s.d.Webhook.Active() {
 		op = s.d.signed(op, s.at(max(begun, t.intended)))
 	}

@@ -144,12 +144,9 @@ func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kin
 	if r.OnFresh != nil && kind == target.Usual && r.isFirstUse(key) {
 		succeeded = r.OnFresh()
 	}
-	r.Bed.Logins.Send(ctx, user.ID, func() int {
-		values := target.Values{Key: key, Alike: r.Alike, Position: position, Saved: r.Bed.Saved(e.Sender(key, user.ID))}
-		request, headers := r.Target.Sent(e, kind, sent, values, user.Headers)
-		a, err = r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
-		return a.Received.Status
-	})
+	values := target.Values{Key: key, Alike: r.Alike, Position: position, Saved: r.Bed.Saved(e.Sender(key, user.ID))}
+	request, headers := r.Target.Sent(e, kind, sent, values, user.Headers)
+	a, err = r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
 	if err == nil && contract.Success(a.Status) {
 		succeeded()
 		if kind == target.Usual && sent == key {
@@ -176,7 +173,7 @@ func (r *Client) isFirstUse(key string) bool {
 	return !used
 }
 
-// Send sends a request on a connection of its own, and again only after a rate limit. It fails once the service has connected to a store of the user.
+// Send sends a request on a connection of its own, and again only after a rate limit or with a new token. It fails once the service has connected to a store of the user.
 func (r *Client) Send(ctx context.Context, method, url string, body []byte, headers http.Header) (Answer, error) {
 	if r.Bed == nil {
 		return r.send(ctx, method, url, body, headers)
@@ -189,7 +186,12 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 	defer cancel()
 	ctx, stop := r.Bed.Attached().UntilUnsupported(ctx)
 	defer stop()
-	a, err := r.send(ctx, method, url, body, headers)
+	var a Answer
+	var err error
+	r.Bed.Logins.Send(ctx, headers, func() int {
+		a, err = r.send(ctx, method, url, body, headers)
+		return a.Received.Status
+	})
 	r.operations.NoteAnswer()
 	if why, sure := r.Bed.Attached().Unsupported(); sure && err != nil {
 		return a, fmt.Errorf("%w: %s: %s", target.ErrMisfit, r.Target.File(), why)

@@ -30,6 +30,7 @@ func (c *targetCheck) tryRestart(ctx context.Context) (restarted bool, _ error) 
 		return false, nil
 	}
 	defer c.ops.Observe(ctx, c.started).Close()
+	c.Bed.Logins.Stop()
 	r := restart{targetCheck: c, user: c.Bed.Accounts.Users[0]}
 	served, err := r.execute(ctx)
 	if err != nil || !served || r.refusal == 0 && !lacksCrashPoints {

@@ -35,6 +35,7 @@ func (r *run) mayBeOfAgeing(v verdict.Verdict) bool {
 	isOfOther := func(one verdict.Violation) bool { return one.Key != "" && !slices.Contains(r.aged, one.Key) }
 	doubted := false
 	for _, f := range v.Findings {
+		doubted = doubted || f.Status == result.Inconclusive && f.Invariant == "at-most-once" && r.observer.Model().CompareRun().MayRekey
 		if f.Status != result.Violated || f.Invariant == "recovers" {
 			continue
 		}

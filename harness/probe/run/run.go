@@ -143,9 +143,6 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	if r.shared && len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
 	}
-	if o.lender.Known.Check == nil { // a test must see what a lost session does
-		r.bed.Logins = testbed.NewLogins(r.bed)
-	}
 	r.losing = fault.LoseData(o.Scenario.Faults)
 	salt := r.Salt
 	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {

@@ -197,12 +197,8 @@ func (s serialSender) send(ctx context.Context, o history.Operation, key string)
 		path, body = other.Replace(path), other.Replace(body)
 	}
 	urls := s.urls()
-	s.bed.Logins.Send(ctx, o.User, func() int {
-		for name, value := range o.Headers {
-			headers.Set(name, s.bed.Logins.Current(value))
-		}
-		a, err = s.client.Send(ctx, o.Method, strings.TrimSuffix(urls[int(o.ID)%len(urls)], "/")+path, []byte(body), headers)
-		return a.Received.Status
-	})
-	return a, err
+	for name, value := range o.Headers {
+		headers.Set(name, value)
+	}
+	return s.client.Send(ctx, o.Method, strings.TrimSuffix(urls[int(o.ID)%len(urls)], "/")+path, []byte(body), headers)
 }

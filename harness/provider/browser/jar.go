@@ -34,6 +34,16 @@ func (j Jar) Keep(cookies []*http.Cookie, requested string, now time.Time) {
 	}
 }
 
+// Entries lists the names under which it has cookies.
+func (j Jar) Entries() (entries []string) {
+	for entry := range j {
+		if strings.HasPrefix(entry, prefix) {
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}
+
 // Forget removes all cookies.
 func (j Jar) Forget() {
 	maps.DeleteFunc(j, func(entry, _ string) bool { return strings.HasPrefix(entry, prefix) })

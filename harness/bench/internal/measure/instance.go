@@ -170,7 +170,6 @@ func (in *instance) start(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	in.bed.Logins = testbed.NewLogins(in.bed)
 	in.ops = operation.New(in.bed)
 	in.client = in.ops.Client(operation.WarmUp)
 	if t.Running() || t.HasRunningStore() {

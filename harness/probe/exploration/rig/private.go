@@ -89,6 +89,7 @@ func (x *sender) newClient(n int) *explore.Client {
 	client.Limit = &x.Limit
 	client.Saw = func(body []byte) { x.Opts.Target.Redactor().Learn(body) }
 	explore.HearHeaders(client, testbed.Sessions(x.Bed).Hear)
+	explore.SendLoggedIn(client, x.Bed.Logins.Send)
 	return client
 }
 

@@ -57,7 +57,7 @@ func (x *Searcher) StallInRounds(ctx context.Context, ages bool) (_ schedule.Res
 		runs := 0
 		return operation.UntilJudged(func() (schedule.Outcome, error) {
 			runs++
-			x.Ages = ages && runs == 1
+			x.Ages = ages && runs <= 2 // the second run is the one that waits
 			return play(s, n)
 		})
 	})
@@ -163,6 +163,9 @@ func (x *Searcher) retryFor(ctx context.Context, c explore.Case, d time.Duration
 		sent = x.AgeClaim(ctx, c, x.Send(ctx, client, c, target.Usual), d, true).Sent
 	}
 	if isAgeing.Store(false); len(sent) == 0 || !client.Final(sent[len(sent)-1]) {
+		if s := x.Series(); s != nil && s.Rests != nil && d > rig.LongEnough+rig.AnsweredWithin {
+			s.Rests()
+		}
 		isOver := func([]explore.Attempt) bool { return time.Now().After(until) }
 		sent = append(sent, client.Settle(ctx, c, x.Request(c, target.Usual), d+rig.AnsweredWithin, isOver)...)
 	}

@@ -4,6 +4,7 @@ catches: >
   Servers that do not compare a request with the first one, or compare it too loosely or too strictly. Then a different request is executed or
   gets the stored answer, or a correct retry is refused. Keys that affect other users or endpoints. Malformed keys that are accepted.
 suites: [quick, full]
+fit: true
 
 subject:
   replicas: 2

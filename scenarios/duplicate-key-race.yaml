@@ -4,6 +4,7 @@ catches: >
   Servers that execute two duplicates at the same time, because they look for the key first and insert it later, ignore a conflict, lock the key
   in one process only, or save it after the work.
 suites: [quick, race, full]
+fit: true
 
 subject:
   replicas: 2

@@ -1,10 +1,13 @@
 package scenarios
 
 import (
+	"slices"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
 )
 
 // Pace is what the requests of a scenario depend on, beside the seed. The zero value leaves a scenario as it is.
@@ -31,6 +34,19 @@ func (p Pace) Rounded() Pace {
 	if p.Request <= quick && p.Setup <= quick && p.Effects <= fewEffects {
 		return Pace{}
 	}
+	return p.roundedUp()
+}
+
+// PaceFor is Rounded for a scenario whose arrivals may be too many even for a quick service.
+func (s Scenario) PaceFor(measured Pace) Pace {
+	overloads := func(ph workload.Phase) bool { return ph.RampTo == 0 && ph.Rate*measured.Request.Seconds() > 1 }
+	if slices.ContainsFunc(s.Workload.Phases, overloads) {
+		return measured.roundedUp()
+	}
+	return measured.Rounded()
+}
+
+func (p Pace) roundedUp() Pace {
 	const step = 10 * time.Millisecond
 	up := func(d time.Duration) time.Duration { return min((d + step - 1).Truncate(step), slowest) }
 	return Pace{Request: max(up(p.Request), step), Setup: up(p.Setup), Effects: min(p.Effects, mostEffects)}

@@ -4,6 +4,7 @@ catches: >
   Servers that lose a key when the client disconnects, execute a request again because its first answer was lost, or give a retry another answer
   than the first request.
 suites: [quick, full]
+fit: true
 
 subject:
   replicas: 2

@@ -55,9 +55,9 @@ examples: ### test the published libraries of target/published/examples/README.m
 
 .PHONY: mixtures
 SEED ?= 1
-mixtures: ### 100 versions of one ADR service, with habits and mistakes from a seed: make mixtures SEED=2
+mixtures: ### 100 versions of one ADR service and 18 recorded ones, with habits and mistakes from a seed: make mixtures SEED=2
 	@bash cmd/scripts/need-postgres
-	$(TEST) -tags live -count 1 -v -parallel $(AT_ONCE) -run TrueVerdict ./target/cases/mixtures -mixtures 100 -seed $(SEED) $(if $(KEEP),-keep "$(abspath $(KEEP))")
+	$(TEST) -tags live -count 1 -v -parallel $(AT_ONCE) -run 'TrueVerdict|Recorded' ./target/cases/mixtures -mixtures 100 -recorded 18 -seed $(SEED) $(if $(KEEP),-keep "$(abspath $(KEEP))")
 
 .PHONY: sweeps
 sweeps: ### the whole tests in Go that CI leaves out: sweeps over frameworks, libraries and variants

@@ -88,6 +88,7 @@ func (t *turn) take(ctx context.Context, stage probe.Stage, p *plan, o Options, 
 	t.Warns = !o.Strict
 	t.Stage = t.OrLeftOut()
 	t.exit, t.endsTest = t.Exit(o.Target.Accept), endsTest(o.Target.Accept, t.Stage)
+	t.endsTest = t.endsTest || o.explains && t.exit == verdict.ExitViolated
 }
 
 // cutOff says why a stage was cut off. Its doubts that name neither a place nor a finding may only follow from that.

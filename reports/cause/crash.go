@@ -232,6 +232,10 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The claim was saved, and the retry did the work again, so the service deleted the key after the error.", keepKey
 	case worst.Invariant == "at-most-once" && p.Tries == 1 && p.Fault == "cut-after" && has(p.durable, isDoubled):
 		return "The answer to this write was lost, and the service or its client library sent the write again.", repeatSafely
+	case again && len(p.durable) == 0 && succeeded(p.Saw):
+		return "The service ignored the error, and did the work without its claim. So the retry found no key.", refuseWithoutKeyStore
+	case worst.Invariant == "executed-not-refused" && split:
+		return "The work was committed, and its key was not marked as completed.", completeWithWork
 	}
 	return "", ""
 }
@@ -245,3 +249,8 @@ func (p crashed) savedWithoutJob() string {
 	}
 	return fmt.Sprintf("The row in %s was saved, so the retry skipped the rest. If that queues a job, the job was never queued.", row.object)
 }
+
+const (
+	refuseWithoutKeyStore = "Answer 503 if the key cannot be claimed. If the route may run twice then, name it under may_fail_open."
+	completeWithWork      = "Complete the key in the transaction of the work."
+)

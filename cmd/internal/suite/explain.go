@@ -32,6 +32,8 @@ type explainer struct {
 	flags Options
 	out   *output
 	done  []exploration
+
+	hasCause bool
 }
 
 // explain adds causes and lines to the findings of a run that cost work. It changes no verdict.
@@ -44,31 +46,26 @@ func (x *explainer) explain(ctx context.Context, run verdict.Run, load stages.Lo
 			continue
 		}
 		route := routeOf(m, load.Target)
-		isExplained := func(e exploration) bool {
-			found, explains := model.Explore(e.result, e.folder, m)
-			if explains = explains && e.route == route; explains {
-				run.Explored = append(run.Explored, found)
-			}
-			return explains
+		if next := (exploration{route: route, withFaults: len(run.Faults) > 0}); x.needs(next) {
+			x.explore(ctx, next)
 		}
-		next := exploration{route: route, withFaults: len(run.Faults) > 0}
-		isDone := func(e exploration) bool { return e.route == next.route && e.withFaults == next.withFaults }
-		if !slices.ContainsFunc(x.done, isExplained) && !slices.ContainsFunc(x.done, isDone) && x.needs(m) {
-			isExplained(x.explore(ctx, next))
+		for _, e := range x.done {
+			if found, explains := model.Explore(e.result, e.folder, m); explains && e.route == route {
+				run.Explored, x.hasCause = append(run.Explored, found), true
+				break
+			}
 		}
 	}
 	return run
 }
 
-// needs is false for a check that an earlier exploration has explained, since the reports show one example of it.
-func (x *explainer) needs(m model.Mistake) bool {
-	return len(x.done) < mostExplorations && !slices.ContainsFunc(x.done, func(e exploration) bool {
-		_, explains := model.Explore(e.result, e.folder, m)
-		return explains
-	})
+// needs is false once a mistake has its cause. The others often follow from it, and get theirs when it is mended.
+func (x *explainer) needs(next exploration) bool {
+	isSame := func(e exploration) bool { return e.route == next.route && e.withFaults == next.withFaults }
+	return !x.hasCause && len(x.done) < mostExplorations && !slices.ContainsFunc(x.done, isSame)
 }
 
-func (x *explainer) explore(ctx context.Context, e exploration) exploration {
+func (x *explainer) explore(ctx context.Context, e exploration) {
 	show := x.out.progress("cause")
 	show.Phase(e.route, 0)
 	defer show.Done()
@@ -80,7 +77,6 @@ func (x *explainer) explore(ctx context.Context, e exploration) exploration {
 		e.result = test.Result()
 	}
 	x.done = append(x.done, e)
-	return e
 }
 
 // routeOf names the route of the example of a mistake. Totals name none, so the main one stands in.

@@ -91,7 +91,10 @@ type Settle struct {
 	Every  time.Duration // wait between two attempts of an operation, shorter if Retry-After is; default 200ms
 
 	// Age lets more time pass for the claims of some keys, in their store. It may be nil.
-	Age func(ctx context.Context, keys []string, by, total time.Duration)
+	// open are those of them that have had no success.
+	Age func(ctx context.Context, keys, open []string, by, total time.Duration) `json:"-"`
+	// Lasting has the status with which a route refuses a repetition long after its success. No wait ends that.
+	Lasting map[string]int `json:",omitempty"`
 }
 
 // Result is what a run returns in addition to the history.

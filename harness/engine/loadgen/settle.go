@@ -173,16 +173,18 @@ func (s *settling) age(ctx context.Context, open []openOp) {
 	if s.d.Settle.Age == nil || s.aged >= limit || s.aged == 0 && time.Duration(s.d.now()-max(s.began, s.last)) < agesAfter {
 		return
 	}
-	var keys []string
+	var keys, unanswered []string
 	for i := range open {
-		if o := &open[i]; o.blocked && !s.d.isCompleted(&o.op) {
-			keys = append(keys, o.op.Key)
+		if o := &open[i]; o.blocked && o.due != never {
+			if keys = append(keys, o.op.Key); !s.d.isCompleted(&o.op) {
+				unanswered = append(unanswered, o.op.Key)
+			}
 		}
 	}
 	if len(keys) > 0 {
 		by := min(max(s.aged, 2*time.Second), limit-s.aged)
 		s.aged += by
-		s.d.Settle.Age(ctx, keys, by, s.aged)
+		s.d.Settle.Age(ctx, keys, unanswered, by, s.aged)
 	}
 }
 
@@ -241,6 +243,9 @@ func (s *sender) retry(ctx context.Context, o *openOp) (served bool) {
 	switch asked := retryAfter(&a); {
 	case o.unclearNS > 0 && time.Duration(a.DoneNS-o.unclearNS) > longestUnclear:
 		o.due = never // the judge asks what that answer means
+		return true
+	case o.refused && s.d.Settle.Lasting[o.op.Route] == a.Status:
+		o.due = never // the same
 		return true
 	case limited && asked > throttle.Patience:
 		o.due = never // the judge says why

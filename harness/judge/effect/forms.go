@@ -27,6 +27,8 @@ type form struct {
 	seesPath bool
 	contents map[access]values // what all writes of one kind have in common
 	steps    []step
+
+	mayRekey *bool // Model.MayRekey of the whole traffic, which each comparison of a part needs
 }
 
 // access is the way in which a change touches its table.

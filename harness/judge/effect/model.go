@@ -11,8 +11,6 @@ type Model struct {
 	bookkeeper   *bookkeeper
 	controlCheck *controlCheck
 	forms        func() []*form // the result of learnForms
-
-	trafficMayRekey func() bool // MayRekey for the whole traffic, which each of its parts asks
 }
 
 // Classify learns from the controls how each place behaves, and judges the controls themselves.
@@ -38,6 +36,5 @@ func Classify(f Facts) *Model {
 	m.baseline.comparison = m.controlCheck.compareControls()
 	m.bookkeeper.jobQueues = sync.OnceValue(finder.jobQueues) // nothing is learned any more
 	m.forms = sync.OnceValue(m.learnForms)
-	m.trafficMayRekey = sync.OnceValue(func() bool { return m.MayRekey(*m.facts.Traffic) })
 	return m
 }

@@ -32,7 +32,10 @@ type part struct {
 
 func (f *form) compare(traffic *Window, changes []Change, e Expected) *part {
 	m := f.model
-	p := &part{comparer: m.newComparer(Comparison{Declared: m.declared, MayRekey: m.trafficMayRekey()}), form: f, changes: changes, expected: e}
+	if f.mayRekey == nil {
+		f.mayRekey = new(m.MayRekey(*traffic))
+	}
+	p := &part{comparer: m.newComparer(Comparison{Declared: m.declared, MayRekey: *f.mayRekey}), form: f, changes: changes, expected: e}
 	w := Window{
 		Kind: Tested, End: traffic.End, Changes: changes, Ended: traffic.Ended,
 		Operations: Operations{Done: e.Least, Open: e.Most - e.Least, Failed: e.Denied + e.Refused, Faultless: traffic.Faultless},

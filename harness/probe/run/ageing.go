@@ -14,14 +14,14 @@ import (
 // That may pass a run, but never fail it.
 
 // claimAgeing is loadgen.Settle.Age; nil if the run has to wait. A stated lifetime is a promise that real time checks.
-func (r *run) claimAgeing() func(ctx context.Context, keys []string, by, total time.Duration) {
+func (r *run) claimAgeing() func(ctx context.Context, keys, open []string, by, total time.Duration) {
 	isOwn := r.lender != nil && !r.shared && r.Share == nil && r.Send == nil
 	if !isOwn || r.waitsForClaims || !r.contract.Meanings.ClaimsMayExpire || len(r.Scenario.Faults) == 0 || !r.observer.MayBackdate() {
 		return nil
 	}
-	return func(ctx context.Context, keys []string, by, total time.Duration) {
+	return func(ctx context.Context, keys, open []string, by, total time.Duration) {
 		if r.observer.AgeClaims(ctx, by, total, keys...) {
-			r.aged = schedule.AddNew(r.aged, keys...)
+			r.aged = schedule.AddNew(r.aged, open...) // a key with a success has no request that ageing could overtake
 		}
 	}
 }
@@ -32,7 +32,9 @@ func (r *run) mayBeOfAgeing(v verdict.Verdict) bool {
 	if r == nil || len(r.aged) == 0 {
 		return false
 	}
-	isOfOther := func(one verdict.Violation) bool { return one.Key != "" && !slices.Contains(r.aged, one.Key) }
+	isOfOther := func(one verdict.Violation) bool {
+		return one.Repeated || one.Key != "" && !slices.Contains(r.aged, one.Key)
+	}
 	doubted := false
 	for _, f := range v.Findings {
 		doubted = doubted || f.Status == result.Inconclusive && f.Invariant == "at-most-once" && r.observer.Model().CompareRun().MayRekey

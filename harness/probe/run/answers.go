@@ -2,12 +2,15 @@ package run
 
 import (
 	"context"
+	"maps"
 	"path/filepath"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // learnAnswers adds to the contract what the successes of each endpoint look like.
@@ -46,4 +49,25 @@ func (r *run) saveMeanings(m contract.Meanings) error {
 // succeeded reports whether an answer may mean that the action is done.
 func (r *run) succeeded(a *history.Attempt) bool {
 	return contract.Success(r.contract.Read(contract.Received{Status: a.Status, Headers: a.Headers, Body: a.Body}).Status)
+}
+
+// lastingRefusals is loadgen.Settle.Lasting, from the repetitions among the controls. A test asks about those itself,
+// and after a fault the same status may stand for a claim that expires.
+func (r *run) lastingRefusals() (byRoute map[string]int) {
+	if r.lender == nil || r.lender.Known.Check != nil || len(r.Scenario.Faults) > 0 {
+		return nil
+	}
+	facts := r.observer.Facts()
+	for _, route := range facts.Routes {
+		if route.Main {
+			route.Controls = slices.Concat(facts.Controls, route.Controls)
+		}
+		for _, w := range route.Controls {
+			if w.Kind == effect.Repetition && w.Status/100 == 4 {
+				byRoute = maps.Collect(maps.All(byRoute))
+				byRoute[route.ID] = w.Status
+			}
+		}
+	}
+	return byRoute
 }

@@ -43,7 +43,7 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 	case r.Pace != nil:
 		r.pace = *r.Pace
 	case r.Plan == "": // a command with a plan and without a pace is that of a run that was not fitted
-		r.pace = measured.Rounded()
+		r.pace = r.Scenario.PaceFor(measured)
 	}
 	needsPace := r.pace != (scenarios.Pace{}) || !r.namesPlan() && !r.Target.Running()
 	if needsPace && r.Again == "" {

@@ -40,7 +40,7 @@ type run struct {
 	deadlocks int64          // before the traffic
 	pace      scenarios.Pace // that the scenario was fitted to
 	stocks    []string       // the places from which requests take, and which may not last
-	aged      []string       // the keys whose claims were set back
+	aged      []string       // the keys without a success whose claims were set back
 	mayRunOut bool           // some of those could not be filled
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run

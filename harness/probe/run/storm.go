@@ -125,7 +125,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		Webhook: r.Target.Webhook, Logins: r.bed.Logins, Request: r.pace.Request,
 		Plan: r.plan.Traffic(), Targets: r.urls(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
-		Settle: loadgen.Settle{Within: settle.Within, Every: settle.Every, Age: r.claimAgeing()},
+		Settle: loadgen.Settle{Within: settle.Within, Every: settle.Every, Age: r.claimAgeing(), Lasting: r.lastingRefusals()},
 	}
 	var sent loadgen.Result
 	stopSpill := r.spill(ctx)

@@ -144,6 +144,35 @@ main: ` + m.Routes[0].Name + "\n"
 	return m.fill(text)
 }
 
+// recordedFile has no request: client sends each route once.
+func (m Mixture) recordedFile(program string) (file, client string) {
+	config, _ := json.Marshal(m)
+	file = fmt.Sprintf("version: 6\nstart: {command: [%q], env: {MIXTURE: %q}}\nschema: {file: schema.sql}\n", program, config) +
+		"record: sh client.sh\ncontract: {profile: adr0138}\n"
+	if billing, has := m.route("billing"); has {
+		file += "may_fail_open: [POST /" + billing.Name + "]\n"
+	}
+	client = `set -e
+send() { curl -sSf "localhost:$PORT$1" -H "X-User: ann" -H "Idempotency-Key: 00000000-0000-4000-8000-00000000000$2" --json "$3"; }
+`
+	for i, role := range kinds[:4] {
+		r, has := m.route(role)
+		body := fmt.Sprintf(`{"${amount}": %d}`, 250+i)
+		if m.Reference {
+			body = fmt.Sprintf(`{"${amount}": %d, "${reference}": "invoice-of-march-%d"}`, 250+i, i)
+		}
+		switch {
+		case role == "order":
+			client += fmt.Sprintf(`order=$(send /%s %d '%s' | sed 's/.*"id":"\{0,1\}\([^",}]*\).*/\1/')`+"\n", r.Name, i, m.fill(body))
+		case has && role == "cancel":
+			client += fmt.Sprintf("send /%s/$order %d '{}'\n", r.Name, i)
+		case has:
+			client += fmt.Sprintf("send /%s %d '%s'\n", r.Name, i, m.fill(body))
+		}
+	}
+	return file, client
+}
+
 // scenario is the same whatever the mistake is.
 func (m Mixture) scenario() string {
 	var all, withOther []string

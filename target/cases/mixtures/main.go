@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log"
@@ -88,7 +89,7 @@ func reply(w http.ResponseWriter, a answer) {
 }
 
 func open(variable string) *pgxpool.Pool {
-	config, err := pgxpool.ParseConfig(os.Getenv(variable))
+	config, err := pgxpool.ParseConfig(cmp.Or(os.Getenv(variable), os.Getenv("DATABASE_URL")))
 	if err != nil {
 		log.Fatal(variable, ": ", err)
 	}

@@ -19,9 +19,10 @@ import (
 )
 
 var (
-	count = flag.Int("mixtures", 0, "how many mixtures to run (default: a few)")
-	seed  = flag.Uint64("seed", 1, "of the mixtures")
-	keep  = flag.String("keep", "", "absolute path of a folder for the projects and their runs")
+	count    = flag.Int("mixtures", 0, "how many mixtures to run (default: a few)")
+	seed     = flag.Uint64("seed", 1, "of the mixtures")
+	recorded = flag.Int("recorded", 0, "how many mixtures to run from a recording (default: a few)")
+	keep     = flag.String("keep", "", "absolute path of a folder for the projects and their runs")
 )
 
 // savedRun is a part of docs/schema/run.json.
@@ -62,6 +63,45 @@ func TestEachMixtureGetsItsTrueVerdict(t *testing.T) {
 			t.Logf("verdict %.1f s after the last answer; by owners: %t", ended.Sub(run.Started.Add(run.Took)).Seconds(), run.Verdict.ByOwners)
 			if why := m.misjudged(wrong, run); why != "" {
 				t.Errorf("%s\n%s", why, got.Output)
+			}
+		})
+	}
+}
+
+func TestTheQuickSuiteJudgesARecordedMixture(t *testing.T) {
+	program := build(t)
+	chosen := []int{1, 8, 10} // a race, a route that fails open, and a hash without values
+	if *recorded > 0 {
+		chosen = nil
+	}
+	for n := range *recorded {
+		chosen = append(chosen, n)
+	}
+	for _, n := range chosen {
+		m, wrong := draw(*seed, n)
+		name := fmt.Sprintf("%02d-%s", n, cmp.Or(m.Mistake, "correct"))
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := filepath.Join(cmp.Or(*keep, t.TempDir()), "recorded-"+name)
+			m.install(t, dir, program, "")
+			file, client := m.recordedFile(program)
+			must(t, os.WriteFile(filepath.Join(dir, "idemstorm.yaml"), []byte(file), 0o644))
+			must(t, os.WriteFile(filepath.Join(dir, "client.sh"), []byte(client), 0o644))
+			got := cases.Run(t, dir, nil, "idemstorm", "run", "--suite", "quick", "--out", "out", "--seed", fmt.Sprint(1+n))
+			got.Expect(t, min(1, len(m.Mistake)))
+			var all savedRun
+			saved, _ := filepath.Glob(filepath.Join(dir, "out", "*", "run.json"))
+			for _, file := range saved {
+				var run savedRun
+				data, err := os.ReadFile(file)
+				must(t, errors.Join(err, json.Unmarshal(data, &run)))
+				all.Verdict.Findings = append(all.Verdict.Findings, run.Verdict.Findings...)
+			}
+			if why := m.misjudged(wrong, all); why != "" {
+				t.Errorf("%s\n%s", why, got.Output)
+			}
+			if m.Mistake == "check-then-insert" && !strings.Contains(got.Output, "cause-1/report.html") {
+				t.Errorf("the explorer has added no steps:\n%s", got.Output)
 			}
 		})
 	}

@@ -213,7 +213,7 @@ func (r *loadRoute) findWay(ctx context.Context, s *pool.Session) string {
 			continue
 		}
 		why := ""
-		for turn := 0; turn < 3 && why == ""; turn++ {
+		for turn := 0; turn < newKeys && why == ""; turn++ {
 			why = sendNew(ctx, s, e, r.kept, turn)
 		}
 		if why == "" {
@@ -230,15 +230,19 @@ func (r *loadRoute) findWay(ctx context.Context, s *pool.Session) string {
 func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record.Kept, turn int) string {
 	var key string
 	user, urls := s.Accounts.Users[0], s.URLs()
+	made, err := s.Operations.Run(ctx, operation.Operation{
+		Purpose: operation.Control,
+		Prepare: func(context.Context) error { return nil },
+		Send: func(ctx context.Context) (_ operation.Sent, err error) {
+			key, err = s.Client.PrepareKeyAt(ctx, e, user)
+			return operation.Sent{OtherRoutes: true}, err
+		},
+	})
+	if err != nil {
+		return cmp.Or(ctx.Err(), errors.New("a request that it needs is refused when it is repeated")).Error()
+	}
 	ended, err := s.Operations.Run(ctx, operation.Operation{
 		Purpose: operation.Control,
-		Prepare: func(ctx context.Context) (err error) {
-			key, err = s.Client.PrepareKeyAt(ctx, e, user)
-			if err != nil {
-				return errors.New("a request that it needs is refused when it is repeated")
-			}
-			return nil
-		},
 		Send: func(ctx context.Context) (operation.Sent, error) {
 			a, err := s.Client.Ask(ctx, urls[turn%len(urls)], e, target.Usual, user, key)
 			if err == nil && !contract.Success(a.Status) {
@@ -256,5 +260,26 @@ func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record
 			return "under a new key it does not change " + c.TableName() + ", as the recorded request did"
 		}
 	}
+	if turn == newKeys-1 && meetsByChance(s.Saved(e.Sender(key, user.ID)), made.Window.Changes, ended.Window.Changes) {
+		return "it changes a row that its setup has not made"
+	}
 	return ""
+}
+
+// newKeys is how many a way must work with.
+const newKeys = 3
+
+// meetsByChance reports whether the id that a setup has given names a row of another table, which happens to have it too.
+func meetsByChance(saved map[string]string, setup, request []effect.Change) bool {
+	named := false
+	for _, c := range request {
+		if c.Old == nil || slices.ContainsFunc(request, c.IsMadeBy) || !slices.Contains(slices.Collect(maps.Values(saved)), c.Row) {
+			continue
+		}
+		isOfSetup := func(own effect.Change) bool { return own.Table == c.Table && own.Row == c.Row }
+		if named = true; slices.ContainsFunc(setup, isOfSetup) {
+			return false
+		}
+	}
+	return named
 }

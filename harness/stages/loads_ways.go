@@ -1,9 +1,11 @@
 package stages
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -29,18 +31,40 @@ const newText = "idemstormnewtext" // stands for a placeholder while a request i
 
 var isUUID = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 
+// isOnlyCopied reports whether the recorded request has put a text into a new row, and has changed no row that had it.
+// A text of its own there shows whose work a row is.
+func (w requestWriter) isOnlyCopied(text string) (is bool) {
+	quoted := []byte(strconv.Quote(text))
+	for _, c := range w.kept.Changes {
+		if bytes.Contains(c.Old, quoted) && !slices.ContainsFunc(w.kept.Changes, c.IsMadeBy) || c.Leaves() && bytes.Contains(c.New, []byte(text)) {
+			return false
+		}
+		is = is || c.Old == nil && bytes.Contains(c.New, quoted)
+	}
+	return is
+}
+
 // loadWays lists them, the best first. A log-in comes before a recorded token, since only it can be renewed.
 func (w requestWriter) loadWays() (ways []writtenEndpoint) {
-	k, prepared := w.kept, slices.Clone(w.kept.Prepared)
-	for _, p := range slices.Compact([]int{0, len(k.Prepared) - 1}) {
-		for _, r := range k.Prepared[p].WithNewText(func(old string) string {
-			if isUUID.MatchString(old) {
+	k := w.kept
+	withNewText := func(p record.Prepared, chosen func(string) bool) (list []record.Prepared) {
+		for _, r := range p.WithNewText(func(old string) string {
+			switch {
+			case !chosen(old):
+				return ""
+			case isUUID.MatchString(old):
 				return newText + "key"
 			}
 			return newText + old
 		}) {
-			prepared = append(prepared, record.Prepared{Request: r, Steps: k.Prepared[p].Steps})
+			list = append(list, record.Prepared{Request: r, Steps: p.Steps})
 		}
+		return list
+	}
+	anyText := func(string) bool { return true }
+	prepared := slices.Concat(withNewText(k.Prepared[0], w.isOnlyCopied), k.Prepared, withNewText(k.Prepared[0], anyText))
+	if last := len(k.Prepared) - 1; last > 0 {
+		prepared = append(prepared, withNewText(k.Prepared[last], anyText)...)
 	}
 	logins := []target.SetupFor{""}
 	if len(k.Session) > 0 {

@@ -59,3 +59,8 @@ type Change struct {
 
 // KeyPattern is equal for keys that differ only in their ids, such as prices:7 and prices:8.
 func KeyPattern(key string) string { return Change{Store: Redis, Row: key}.TableName() }
+
+// IsMadeBy reports whether another change has inserted the row of this one.
+func (c Change) IsMadeBy(other Change) bool {
+	return other.Old == nil && other.Store == c.Store && other.Table == c.Table && other.Row == c.Row
+}

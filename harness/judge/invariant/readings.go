@@ -168,6 +168,7 @@ func (ix *index) doubtUnclear() {
 			a := &sc.attempts()[i]
 			switch u, is := ix.readings.unclear[a.ref()]; {
 			case !is, u.isError && ix.isLikeFailure(sc, a):
+			case a.op.malformed: // no control shows its answer, and it has no duplicate
 			case ix.isLikeFailure(sc, a) && ix.isErrorPage(u.answer):
 				ix.readings.assumed = addLine(ix.readings.assumed, contract.AssumedOfPages)
 			case ix.repeatsRefusal(sc, u.answer):

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
@@ -24,6 +25,7 @@ type Prepared struct {
 const (
 	mostMakers = 12
 	mostReads  = 4
+	mostAlike  = 4 // routes that have given the same id
 )
 
 // keysOfValues lists those in the path and the body of a request, by Value.key.
@@ -49,8 +51,18 @@ func (s *sessions) noteIDs(e *exchange, a answer) {
 	for _, v := range valuesOf(e.Request, a) {
 		at := slices.IndexFunc(places, func(place string) bool { return place != "" && members[place] == v.Text })
 		_, isKnown := s.ids[v.key()]
-		if at >= 0 && !sent[v.key()] && !ofSession.MatchString(places[at]) && (!isKnown || v.Kind == nounOf(walkerFor(e.Request, nil).resource)) {
-			s.ids[v.key()] = origin{e, places[at], v.Text}
+		if at < 0 || sent[v.key()] || ofSession.MatchString(places[at]) {
+			continue
+		}
+		o := origin{e, places[at], v.Text}
+		if !isKnown || v.Kind == nounOf(walkerFor(e.Request, nil).resource) {
+			s.ids[v.key()] = o
+		}
+		if s.told == nil {
+			s.told = map[string][]origin{}
+		}
+		if alike := s.told[v.Text]; len(alike) < mostAlike && !slices.ContainsFunc(alike, func(a origin) bool { return a.route == e.route }) {
+			s.told[v.Text] = append(alike, o)
 		}
 	}
 }
@@ -82,18 +94,42 @@ func (s *sessions) prepare(last *exchange) (ways []Prepared) {
 	if len(own) > 1 {
 		choices = slices.AppendSeq(choices, slices.Chunk(own, 1))
 	}
-	for _, keys := range append(choices, nil) {
+	add := func(of *exchange, keys []string) {
 		for _, deep := range []bool{true, false} {
-			way := s.withMakers(last, keys, deep)
+			way := s.withMakers(of, keys, deep)
 			isSame := func(p Prepared) bool {
-				return len(p.Steps) == len(way.Steps) && p.Path == way.Path && bytes.Equal(p.Body, way.Body)
+				sameRoute := func(a, b SessionStep) bool { return a.Route == b.Route }
+				return slices.EqualFunc(p.Steps, way.Steps, sameRoute) && p.Path == way.Path && bytes.Equal(p.Body, way.Body)
 			}
 			if len(way.Steps) <= mostMakers && !slices.ContainsFunc(ways, isSame) {
 				ways = append(ways, way)
 			}
 		}
 	}
+	for _, keys := range choices {
+		if len(keys) > 0 {
+			add(last, keys)
+		}
+	}
+	for _, key := range s.unmatched(last) {
+		_, text, _ := strings.Cut(key, "/")
+		for _, o := range s.told[text] {
+			if other := *last; o.number < last.number && o.route != last.route {
+				other.needs = maps.Collect(maps.All(last.needs))
+				other.needs[key] = o
+				add(&other, append(slices.Clone(own), key))
+			}
+		}
+	}
+	add(last, nil)
 	return ways
+}
+
+// unmatched lists the ids in the path of a request whose kind no answer has given, as in /cancellations/7 for order 7.
+func (s *sessions) unmatched(e *exchange) []string {
+	keys := keysOfValues(Request{Method: e.Method, Path: e.Path})
+	maps.DeleteFunc(keys, func(key string, _ bool) bool { _, isMatched := e.needs[key]; return isMatched })
+	return slices.Sorted(maps.Keys(keys))
 }
 
 // withMakers repeats the requests that gave some ids, and the other writes that have used those since, such as the
@@ -145,11 +181,11 @@ func (s *sessions) withMakers(last *exchange, keys []string, deep bool) Prepared
 	return way
 }
 
-// WithNewText lists a request with a mark in each text of its body in turn, for a service that takes a name only once.
+// WithNewText lists a request with a mark in each text of its body in turn. mark returns "" for a text that is to stay.
 func (r Request) WithNewText(mark func(old string) string) (list []Request) {
 	const most = 8
 	for _, f := range r.fields(request.Body) {
-		if f.Syntax != request.JSONLiteral && f.Syntax != request.File && !f.Middle && len(list) < most {
+		if f.Syntax != request.JSONLiteral && f.Syntax != request.File && !f.Middle && len(list) < most && mark(f.Value) != "" {
 			list = append(list, r.with(f, mark(f.Value)))
 		}
 	}

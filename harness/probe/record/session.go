@@ -53,8 +53,9 @@ type origin struct {
 type sessions struct {
 	heard   int
 	all     []*exchange
-	origins map[string]origin // by value
-	ids     map[string]origin // by Value.key; see noteIDs
+	origins map[string]origin   // by value
+	ids     map[string]origin   // by Value.key; see noteIDs
+	told    map[string][]origin // the first answers that have given a text as an id of any kind
 }
 
 // note returns nil for a request that has not succeeded.

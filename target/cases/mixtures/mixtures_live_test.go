@@ -79,6 +79,8 @@ func TestTheQuickSuiteJudgesARecordedMixture(t *testing.T) {
 	}
 	for _, n := range chosen {
 		m, wrong := draw(*seed, n)
+		_, cancels := m.route("cancel")
+		m.IDInAnswers = m.IDInAnswers || cancels // the client needs it
 		name := fmt.Sprintf("%02d-%s", n, cmp.Or(m.Mistake, "correct"))
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

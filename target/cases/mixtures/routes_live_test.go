@@ -76,3 +76,37 @@ func TestARouteWithoutLoadKeepsTheRunFromPassing(t *testing.T) {
 	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 5, "gone got no load", "hook got no load", "404")
 	cases.Run(t, dir, nil, "idemstorm", "run", "race", "--route", "buy").Expect(t, 0)
 }
+
+func TestATestRecognisesTheADRAndAsksWhichRouteMayFailOpen(t *testing.T) {
+	m, _ := draw(1, 0)
+	m.IDInAnswers, m.ClaimInside = true, false
+	m.Routes = []Route{{Role: "order", Name: "orders"}, {Role: "billing", Name: "bills", FailsOpen: true}}
+	dir, program := t.TempDir(), build(t)
+	m.install(t, dir, program, "")
+	file, client := m.recordedFile(program)
+	file, _, _ = strings.Cut(file, "contract:")
+	path := filepath.Join(dir, "idemstorm.yaml")
+	must(t, os.WriteFile(path, []byte(file), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "client.sh"), []byte(client), 0o644))
+
+	got := cases.Run(t, dir, nil, "idemstorm", "test", "--out", "out")
+	got.Expect(t, 5, "Wrote contract: {profile: adr0138}", "✓ POST /orders", `may_fail_open: ["POST /bills"]`)
+	saved, err := os.ReadFile(path)
+	must(t, err)
+	must(t, os.WriteFile(path, append(saved, "may_fail_open: [POST /bills]\n"...), 0o644))
+	cases.Run(t, dir, nil, "idemstorm", "check", "out").Expect(t, 0)
+	must(t, os.WriteFile(path, append(saved, "may_fail_open: []\n"...), 0o644))
+	cases.Run(t, dir, nil, "idemstorm", "test", "--route", "POST /bills").Expect(t, 1, "✗ POST /bills")
+}
+
+// The test takes longer than a session lasts.
+func TestATestRenewsTheRecordedToken(t *testing.T) {
+	dir := shop(t, build(t), "", "record: sh client.sh\nmay_repeat: [POST /login]\n")
+	cases.Run(t, dir, nil, "idemstorm", "test", "--route", "POST /orders").Expect(t, 0)
+}
+
+func TestABenchmarkBeginsWithARowForEachRecordedRoute(t *testing.T) {
+	dir := shop(t, build(t), "", "record: sh client.sh\n")
+	got := cases.Run(t, dir, nil, "idemstorm", "bench", "claim", "--target", "idemstorm.yaml", "--time", "6s", "--only", "latency,statements")
+	got.Expect(t, 0, "a key adds", "\nPOST /orders ", "\nPOST /cancellations/")
+}

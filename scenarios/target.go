@@ -253,7 +253,7 @@ func checkFaultNeeds(f fault.Spec, t target.Target) error {
 		fault.Jobs:            {t.HasCommand(f.Run), "commands." + f.Run},
 		fault.Records:         {t.Evidence.Records != "", "evidence.records"},
 		fault.Table:           {f.Table != "" || t.Evidence.Records != "", "evidence.records"},
-		fault.PaymentProvider: {t.CallsServices(), "calls"},
+		fault.PaymentProvider: {t.CallsServices() || t.PathArgument() != "" && t.WantsSeal(), "calls"},
 		fault.Redis:           {t.Start.RedisEnv != "" || t.UsesRedis(), "redis"},
 		fault.Keys:            {!t.Running() || t.Database.Listen != "", "start, or database.listen with disposable: true"},
 		fault.Replica:         {!t.Running(), "start"},

@@ -7,7 +7,7 @@ type Relogin struct {
 	Target Target                    // has the log-in as its setup
 	Saved  map[int]map[string]string // what each of those requests has given in the recording
 
-	worked atomic.Bool
+	worked, expired atomic.Bool
 }
 
 // WithRelogin is for the harness itself. r may be nil.
@@ -28,3 +28,13 @@ func (r *Relogin) NoteSuccess() {
 
 // HasWorked is false for a token that only the recorded process has known, and for nil.
 func (r *Relogin) HasWorked() bool { return r != nil && r.worked.Load() }
+
+// NoteExpiry says that the recorded token was replaced. r may be nil.
+func (r *Relogin) NoteExpiry() {
+	if r != nil {
+		r.expired.Store(true)
+	}
+}
+
+// HasExpired reports whether each operation must now log in first. It is false for nil.
+func (r *Relogin) HasExpired() bool { return r != nil && r.expired.Load() }

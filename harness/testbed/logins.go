@@ -171,6 +171,7 @@ func (l *Logins) Renew(ctx context.Context, headers string) bool {
 	for _, done := range slices.Backward(l.all) {
 		if time.Since(done.tried) >= shortestToken && l.isIn(headers, done) {
 			l.logIn(ctx, done)
+			done.recorded.NoteExpiry()
 			break
 		}
 	}
@@ -200,6 +201,21 @@ func (l *Logins) isIn(headers string, done *login) bool {
 		}
 	}
 	return false
+}
+
+// refresh precedes an operation. Once a token has expired, it renews them early, since a trial may hold the log-in.
+func (l *Logins) refresh(ctx context.Context) {
+	if l == nil || l.off.Load() || !l.Renewed() && !target.ReloginOf(l.bed.Target).HasExpired() {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.addRecorded()
+	for _, done := range l.all {
+		if !done.ofKey && time.Since(done.tried) >= shortestToken {
+			l.logIn(ctx, done)
+		}
+	}
 }
 
 // RenewAll logs each user in again.

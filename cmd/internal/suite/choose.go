@@ -20,7 +20,9 @@ import (
 var counterparts = map[string]string{"store-outage": "outage"}
 
 // furtherOutages join the quick suite for a service that has such a store or provider.
-var furtherOutages = []string{"redis-outage", "stores-outage", "provider-times-out"}
+var furtherOutages = []string{"redis-outage", "stores-outage", providerOutage}
+
+const providerOutage = "provider-times-out"
 
 // suiteFor returns the scenarios of a suite. One that the target cannot run gives way to its counterpart.
 func suiteFor(name string, t target.Target) ([]scenarios.Scenario, error) {
@@ -54,7 +56,9 @@ type namedScenario struct {
 	ref     string
 	unfit   error // why the target cannot run this scenario of a suite; nil if it can
 	load    stages.Load
+	loadAt  int
 	spread  bool // it names no routes itself
+	ofSuite bool // the command line does not name it
 	further bool // its load is not the first
 }
 
@@ -74,13 +78,14 @@ func findNamed(args []string) (named []namedScenario, _ error) {
 // scenario that it supports. A scenario of the suite that the target cannot run stays in the list, and gets an inconclusive result.
 func (f *Options) choose(named []namedScenario, loads []stages.Load) (chosen []namedScenario, err error) {
 	general := f.File != "" && f.Suite == "" && len(named) == 0
+	f.shared = loads
 	for i, load := range loads {
 		suite, err := f.suiteOf(load.Target, general)
 		if err != nil {
 			return nil, err
 		}
 		for _, s := range suite {
-			c, wanted := f.place(namedScenario{Scenario: s, ref: s.Name}, loads, i)
+			c, wanted := f.place(namedScenario{Scenario: s, ref: s.Name, ofSuite: true}, loads, i)
 			switch {
 			case !wanted:
 			case c.unfit != nil && general:
@@ -135,7 +140,7 @@ func (f Options) suiteOf(t target.Target, general bool) (suite []scenarios.Scena
 
 // place gives a scenario one of the loads. One that names its routes wants only the load that has them.
 func (f Options) place(c namedScenario, loads []stages.Load, i int) (_ namedScenario, wanted bool) {
-	c.load = loads[i]
+	c.load, c.loadAt = loads[i], i
 	t := c.load.Target
 	if len(loads) == 1 && len(f.Routes) == 0 {
 		c.load.Routes = nil

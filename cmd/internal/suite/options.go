@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -36,6 +37,7 @@ type Options struct {
 	Out, JUnit, Metrics, Baseline string
 	Quiet, Verbose, JSON          bool
 
+	shared  []stages.Load     // the routes, as they are shared out
 	part    *verdict.Share    // what --shard says
 	skipped []terminal.NotRun // general scenarios that nobody has asked for, and that the target file does not support
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/trials"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/reports"
@@ -110,7 +112,7 @@ func (f Options) runScenarios(ctx context.Context, out *output, chosen []namedSc
 	if err != nil {
 		return exitcode.StoppedOr(ctx, exitcode.ByCause(err))
 	}
-	runs, err := f.runAll(ctx, postgres, out, chosen)
+	runs, err := f.runAll(ctx, postgres, out, &chosen)
 	reported, unsaved := f.addUnfinished(runs, chosen, err)
 	if err = errors.Join(err, unsaved, postgres.Close(), out.finish(reported)); err != nil {
 		return exitcode.StoppedOr(ctx, exitcode.ByCause(err))
@@ -124,7 +126,8 @@ func (f Options) runScenarios(ctx context.Context, out *output, chosen []namedSc
 	return exitcode.With(verdict.ExitInconclusive, fmt.Errorf("interrupted: %d of %d scenarios were not run", len(chosen)-len(runs), len(chosen)))
 }
 
-func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen []namedScenario) ([]verdict.Run, error) {
+// runAll may change the scenarios that are still to run.
+func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen *[]namedScenario) ([]verdict.Run, error) {
 	canary, err := f.canary(ctx, postgres, out)
 	if err != nil {
 		return nil, err
@@ -144,7 +147,8 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 	}
 	var runs []verdict.Run
 	causes := explainer{flags: f, out: out}
-	for _, c := range chosen {
+	for n := 0; n < len(*chosen); n++ {
+		c := (*chosen)[n]
 		if c.unfit != nil {
 			runs = append(runs, f.notRun(c, c.unfit.Error()))
 			if err := out.scenario(runs[len(runs)-1]); err != nil {
@@ -159,8 +163,12 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 		}
 		run, err := runWhole(ctx, postgres, out, run.Options{
 			State: c.load.State, Routes: c.load.Routes, Spread: c.spread, GateRoutes: isSteady,
-			Scenario: c.Scenario, Ref: c.ref, Target: c.load.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
-			Duration: f.Duration, Rate: rate, Plan: f.Plan, Pace: f.Pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
+			NoteUnused: func(parts []fault.Target, isSure bool) {
+				*chosen = slices.Concat((*chosen)[:n+1], f.fitOutages(out, c, (*chosen)[n+1:], parts, isSure))
+			},
+			HasFailed: slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() == verdict.ExitViolated }),
+			Scenario:  c.Scenario, Ref: c.ref, Target: c.load.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
+			Duration: f.Duration, Rate: rate, Plan: f.Plan, Pace: f.Pace, Among: len(*chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: p99, MaxErrors: f.Gates.maxErrors,
 		})

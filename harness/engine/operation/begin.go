@@ -6,6 +6,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/cost"
 	"github.com/idemstorm/idemstorm/harness/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func (r *runner) Begin(ctx context.Context, p Purpose, prepare func(context.Context) error) error {
@@ -81,4 +82,6 @@ func (r *runner) renewIfAlone(ctx context.Context) error {
 }
 
 // sendsSetup reports whether each operation has setup requests of its own.
-func (r *runner) sendsSetup() bool { return len(r.bed.Target.Setup) > 0 && !r.data.Pins.Pinned() }
+func (r *runner) sendsSetup() bool {
+	return (len(r.bed.Target.Setup) > 0 || target.ReloginOf(r.bed.Target).HasExpired()) && !r.data.Pins.Pinned()
+}

@@ -9,14 +9,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
 
 // beginFresh measures a request under a new key. Before the second one, it notes what the stores have got so far:
 // during the first, clients may still set their connections up.
 func (c *targetCheck) beginFresh() (end func()) {
 	if c.fresh.Add(1) == 2 {
-		c.sent = bytesSent(c.Bed)
+		c.sent = c.Bed.FaultSystem().Use()
 	}
 	return c.meter.Begin()
 }
@@ -47,28 +46,8 @@ func (c *targetCheck) noteServing(context.Context) error {
 func (c *targetCheck) noteCalibration() {
 	c.learn(calibration.Calibration{Check: &calibration.Check{
 		Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Doubled: c.Doubled,
-		Unused: unused(c.sent, bytesSent(c.Bed)),
+		Unused: c.Bed.FaultSystem().Use().Unchanged(c.sent),
 	}})
-}
-
-// bytesSent counts what the processes have sent to the stores, by the word with which a fault names them.
-func bytesSent(bed *testbed.Testbed) map[fault.Target]int64 {
-	sent := map[fault.Target]int64{}
-	for _, p := range bed.FaultSystem().Paths {
-		if p.Route != nil {
-			sent[p.Target] += p.Route.Link().Stats().BytesUp
-		}
-	}
-	return sent
-}
-
-func unused(before, after map[fault.Target]int64) (list []fault.Target) {
-	for stores, sent := range before {
-		if sent == after[stores] {
-			list = append(list, stores)
-		}
-	}
-	return list
 }
 
 // finishCalibration finds out what the check itself does not need: the durable effects of a request, and what successes

@@ -53,8 +53,8 @@ type targetCheck struct {
 	unstarted      error // why one did not start
 
 	meter       service.PaceMeter
-	fresh       atomic.Int64           // requests under new keys
-	sent        map[fault.Target]int64 // see beginFresh
+	fresh       atomic.Int64 // requests under new keys
+	sent        fault.Use    // see beginFresh
 	controls    controls.Set
 	model       *effect.Model // of the controls; nil before them
 	keyStore    effect.KeyStore

@@ -43,7 +43,7 @@ func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 		return false
 	}
 	why := storeless
-	for _, sent := range bytesSent(c.Bed) {
+	for _, sent := range c.Bed.FaultSystem().Use() {
 		if sent > 0 {
 			why = changeless
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -65,7 +66,11 @@ type Options struct {
 	State      *userdata.State // with which the stores begin; nil for the data of the target file
 	Routes     []string        // as --route names them, in the command that repeats the run; nil for all
 	Spread     bool            // the harness has chosen its routes and its number of keys, and not the user
+	HasFailed  bool            // an earlier scenario has, so no claim is worth a long wait
 	GateRoutes bool            // P99 holds for each protected route
+
+	// NoteUnused is told to which parts the routes have sent nothing. isSure is false if work follows an answer. It may be nil.
+	NoteUnused func(parts []fault.Target, isSure bool)
 
 	Terms     result.Terms
 	Strict    bool          // the command that repeats the run must say so

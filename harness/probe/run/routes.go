@@ -68,3 +68,26 @@ func (r *run) aimAtKeys(context.Context) error {
 	r.Scenario.Faults = slices.DeleteFunc(faults, isOpen)
 	return r.saveScenario()
 }
+
+// watchUse returns two stages, between which each route gets single requests.
+func (r *run) watchUse() (begin, end func(context.Context) error) {
+	count := func() fault.Use {
+		system := r.bed.FaultSystem()
+		use := system.Use()
+		if use[fault.PaymentProvider] = 0; system.Provider != nil {
+			use[fault.PaymentProvider] = system.Provider.Calls()
+		}
+		return use
+	}
+	var before fault.Use
+	begin = func(context.Context) error {
+		before = count()
+		return nil
+	}
+	return begin, func(context.Context) error {
+		if r.NoteUnused != nil {
+			r.NoteUnused(count().Unchanged(before), len(r.Target.Companions) == 0 && !r.ops.Traits().DefersWork)
+		}
+		return nil
+	}
+}

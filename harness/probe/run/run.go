@@ -108,12 +108,15 @@ func (r *run) calibrate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	count, noteUse := r.watchUse()
 	return r.runStages(ctx, []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
 		r.checkRoutes,        // and so does one to each further route
+		count,                // what the stores have got so far
 		r.learnAnswers,       // what a success looks like
 		r.runControls,        // what a fresh, a repeated and a refused request change
+		noteUse,              // what the routes have sent to
 		fit,                  // keys, clients and times for this pace
 	})
 }

@@ -3,14 +3,12 @@ package run
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"golang.org/x/time/rate"
 
+	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
-	"github.com/idemstorm/idemstorm/harness/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -52,28 +50,7 @@ func (r *run) setUp(ctx context.Context) error {
 	return nil
 }
 
-// explainLogins follows traffic during which a user has logged in again. One more log-in shows which tables that has
-// changed. Those in which no control has worked are not compared.
 func (r *run) explainLogins(ctx context.Context) error {
-	if !r.bed.Logins.Renewed() || !r.observer.Active() {
-		return nil
-	}
-	traffic := r.ops.EndWindow(ctx)
-	r.bed.Logins.RenewAll(ctx)
-	logins := r.ops.EndWindow(ctx)
-	r.ops.Reopen(ctx, traffic)
-	var worked []string
-	for _, controls := range r.freshControls() {
-		for _, c := range slices.Concat(controls...) {
-			worked = append(worked, c.TableName())
-		}
-	}
-	r.observer.Update(func(f *effect.Facts) {
-		for _, c := range logins.Changes {
-			if !slices.Contains(worked, c.TableName()) {
-				f.Declared.NotCompared = schedule.AddNew(slices.Clip(f.Declared.NotCompared), c.TableName())
-			}
-		}
-	})
+	measure.ExplainLogins(ctx, r.ops)
 	return nil
 }

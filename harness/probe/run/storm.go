@@ -118,7 +118,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		traces = ""
 	}
 	settle := r.Scenario.Settle
-	if !r.mayRunOut { // otherwise a refusal would be asked about for as long as any claim may last
+	if !r.mayRunOut && !r.HasFailed { // otherwise a refusal would be asked about for as long as any claim may last
 		settle.Within = max(settle.Within, r.contract.RecoveryAfterFault()+time.Second)
 	}
 	config := loadgen.Config{

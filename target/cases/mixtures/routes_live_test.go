@@ -108,5 +108,5 @@ func TestATestRenewsTheRecordedToken(t *testing.T) {
 func TestABenchmarkBeginsWithARowForEachRecordedRoute(t *testing.T) {
 	dir := shop(t, build(t), "", "record: sh client.sh\n")
 	got := cases.Run(t, dir, nil, "idemstorm", "bench", "claim", "--target", "idemstorm.yaml", "--time", "6s", "--only", "latency,statements")
-	got.Expect(t, 0, "a key adds", "\nPOST /orders ", "\nPOST /cancellations/")
+	got.Expect(t, 0, "a key adds", "POST /orders: At most one", "POST /cancellations/{id}: At most one")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
@@ -95,6 +96,7 @@ func (in *instance) check(ctx context.Context) {
 		return
 	}
 	l.once.Keys += ops.Done
+	measure.ExplainLogins(ctx, in.ops)
 	byKey := false
 	ended, _ := in.ops.End(ctx, operation.Load, operation.Sent{Inspect: func(ctx context.Context) error { // it gives no error
 		byKey = in.checkSources(ctx)

@@ -207,27 +207,30 @@ func (x *loadSearch) group(of *loadRoute, endpoints map[string]writtenEndpoint, 
 
 // findWay names the first way that does the recorded work under each of three new keys; "" for none.
 func (r *loadRoute) findWay(ctx context.Context, s *pool.Session) string {
+	explained := false
 	for n := range r.ways {
 		e, found := s.Client.Target.Endpoint(r.nameOfWay(n))
 		if !found || e.Name() != r.nameOfWay(n) { // it has another key
 			continue
 		}
-		why := ""
+		why, saved := "", map[string]string(nil)
 		for turn := 0; turn < newKeys && why == ""; turn++ {
-			why = sendNew(ctx, s, e, r.kept, turn)
+			saved, why = sendNew(ctx, s, e, r.kept, turn, saved)
 		}
 		if why == "" {
 			return e.Name()
 		}
-		if n == 0 {
+		if !explained && !r.ways[n].isMarked {
+			explained = true
 			r.why = s.Client.Target.Redactor().Text(why)
 		}
 	}
 	return ""
 }
 
-// sendNew says what a request under a new key has done otherwise than the recorded one; "" if nothing.
-func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record.Kept, turn int) string {
+// sendNew says what a request under a new key has done otherwise than the recorded one; "" if nothing. saved is what
+// its setup has given, and earlier is that of the turn before.
+func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record.Kept, turn int, earlier map[string]string) (saved map[string]string, why string) {
 	var key string
 	user, urls := s.Accounts.Users[0], s.URLs()
 	made, err := s.Operations.Run(ctx, operation.Operation{
@@ -239,7 +242,7 @@ func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record
 		},
 	})
 	if err != nil {
-		return cmp.Or(ctx.Err(), errors.New("a request that it needs is refused when it is repeated")).Error()
+		return nil, cmp.Or(ctx.Err(), errors.New("a request that it needs is refused when it is repeated")).Error()
 	}
 	ended, err := s.Operations.Run(ctx, operation.Operation{
 		Purpose: operation.Control,
@@ -252,18 +255,21 @@ func sendNew(ctx context.Context, s *pool.Session, e *target.Endpoint, k *record
 		},
 	})
 	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return err.Error()
+		return nil, err.Error()
 	}
 	for _, c := range measure.MayBeWork(s.Operations, k.Changes) {
 		isAgain := slices.ContainsFunc(ended.Window.Changes, func(now effect.Change) bool { return now.TableName() == c.TableName() })
 		if !isAgain && !c.Expires {
-			return "under a new key it does not change " + c.TableName() + ", as the recorded request did"
+			return nil, "under a new key it does not change " + c.TableName() + ", as the recorded request did"
 		}
 	}
-	if turn == newKeys-1 && meetsByChance(s.Saved(e.Sender(key, user.ID)), made.Window.Changes, ended.Window.Changes) {
-		return "it changes a row that its setup has not made"
+	saved = s.Saved(e.Sender(key, user.ID))
+	own := maps.Clone(saved)
+	maps.DeleteFunc(own, func(name, value string) bool { return earlier[name] == value })
+	if turn == newKeys-1 && meetsByChance(own, made.Window.Changes, ended.Window.Changes) {
+		return nil, "it changes a row that its setup has not made"
 	}
-	return ""
+	return saved, ""
 }
 
 // newKeys is how many a way must work with.

@@ -25,6 +25,8 @@ type writtenEndpoint struct {
 	Setup   []map[string]any `yaml:"setup,omitempty"`
 	NoKey   bool             `yaml:"no_key,omitempty"`
 	Effect  map[string]bool  `yaml:"effect,omitempty"`
+
+	isMarked bool // it has a text of ours
 }
 
 const newText = "idemstormnewtext" // stands for a placeholder while a request is described
@@ -100,7 +102,9 @@ func (w requestWriter) endpoint(p record.Prepared, login target.SetupFor) (writt
 		read.Setup[i]["for"] = login
 	}
 	delete(read.Key, "value") // that of the recording
-	return writtenEndpoint{Request: read.Request, Scope: w.kept.Name, Key: read.Key, Webhook: read.Webhook, Setup: read.Setup}, err
+	return writtenEndpoint{
+		Request: read.Request, Scope: w.kept.Name, Key: read.Key, Webhook: read.Webhook, Setup: read.Setup, isMarked: strings.Contains(fields, newText),
+	}, err
 }
 
 // loadRoute is a recorded route with its ways.
@@ -108,7 +112,7 @@ type loadRoute struct {
 	*route
 	id   string // its name as an endpoint
 	ways []writtenEndpoint
-	why  string // why the first of them has not worked
+	why  string // why the first of them without a mark has not worked
 }
 
 func (r *loadRoute) isRead() bool { return r.state == nil }

@@ -41,6 +41,7 @@ type Logins struct {
 	bed     *Testbed
 	current atomic.Pointer[strings.Replacer] // nil before the first renewal
 	off     atomic.Bool
+	late    atomic.Bool // a request has met an expiry since Refresh
 
 	mu     sync.Mutex // guards the following
 	all    []*login
@@ -172,6 +173,7 @@ func (l *Logins) Renew(ctx context.Context, headers string) bool {
 		if time.Since(done.tried) >= shortestToken && l.isIn(headers, done) {
 			l.logIn(ctx, done)
 			done.recorded.NoteExpiry()
+			l.late.Store(true)
 			break
 		}
 	}
@@ -203,16 +205,27 @@ func (l *Logins) isIn(headers string, done *login) bool {
 	return false
 }
 
-// refresh precedes an operation. Once a token has expired, it renews them early, since a trial may hold the log-in.
-func (l *Logins) refresh(ctx context.Context) {
+// AreDue reports whether tokens are known to expire, and one may be about to.
+func (l *Logins) AreDue() bool {
 	if l == nil || l.off.Load() || !l.Renewed() && !target.ReloginOf(l.bed.Target).HasExpired() {
-		return
+		return false
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.addRecorded()
+	return l.late.Load() || slices.ContainsFunc(l.all, func(done *login) bool { return !done.ofKey && time.Since(done.tried) >= shortestToken })
+}
+
+// Refresh precedes an operation. It renews tokens early, since a trial may hold the log-in.
+func (l *Logins) Refresh(ctx context.Context) {
+	if !l.AreDue() {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.late.Store(false)
 	for _, done := range l.all {
-		if !done.ofKey && time.Since(done.tried) >= shortestToken {
+		if !done.ofKey {
 			l.logIn(ctx, done)
 		}
 	}

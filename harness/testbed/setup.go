@@ -64,7 +64,7 @@ func (b *Testbed) Saved(s target.Sender) map[string]string {
 // SetUp sends the setup requests of the target file for senders that have not had theirs yet. limit delays the requests; nil does not. sent is called
 // after each sender; it may be nil. An error says which field of the target file to correct.
 func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rate.Limiter, sent func()) error {
-	if b.Logins.refresh(ctx); len(b.Target.Setup) == 0 {
+	if b.Logins.Refresh(ctx); len(b.Target.Setup) == 0 {
 		return nil
 	}
 	s := &b.setup

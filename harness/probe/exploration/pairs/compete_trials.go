@@ -71,7 +71,9 @@ func (c *requestGroup) applyEdits(ctx context.Context) error {
 }
 
 func (r *trialRunner) Run(ctx context.Context, t compete.Trial) (compete.Result, error) {
-	return r.play(ctx, t, func(c *requestGroup) ([]serial.Answer, error) { return c.sendInTurn(ctx), nil })
+	return pastFirstExpiry(r.x.Bed.Logins, func() {}, func() (compete.Result, error) {
+		return r.play(ctx, t, func(c *requestGroup) ([]serial.Answer, error) { return c.sendInTurn(ctx), nil })
+	})
 }
 
 func (r *trialRunner) Trace(ctx context.Context, t compete.Trial, before func(compete.Rows, []schedule.Step)) (compete.Result, error) {

@@ -1,6 +1,7 @@
 package pairs
 
 import (
+	"errors"
 	"context"
 	"fmt"
 	"maps"
@@ -86,12 +87,27 @@ func (c *requestGroup) makeReady(ctx context.Context) (err error) {
 		_, err = c.end(ctx, nil)
 	}
 	if err == nil {
+		err = c.renewTokens(ctx)
+	}
+	if err == nil {
 		err = c.renewLimits(ctx)
 	}
 	if err == nil {
 		err = c.x.Keeper.Ready(ctx)
 	}
 	return err
+}
+
+// renewTokens saves the data again with new sessions, since a rewind removes one that a trial has opened.
+func (c *requestGroup) renewTokens(ctx context.Context) error {
+	if !c.x.Bed.Logins.AreDue() {
+		return nil
+	}
+	if err := errors.Join(c.x.Pins.Unpin(ctx), c.x.Pins.ReleaseRows(ctx)); err != nil {
+		return err
+	}
+	c.x.Bed.Logins.Refresh(ctx)
+	return c.x.Pins.Pin(ctx)
 }
 
 func (c *requestGroup) begin(ctx context.Context) (explore.Case, error) {

@@ -9,13 +9,30 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // rivalRounds is how often two requests meet whose steps cannot be ordered.
 const rivalRounds = 30
 
-// meet explores the prepared requests. If a store is inside the service, no order of the other steps shows its races.
+// meet explores the prepared requests.
 func (x *Pairs) meet(ctx context.Context, o explore.Options) (schedule.Result, error) {
+	return pastFirstExpiry(x.Bed.Logins, x.combination.forgetOrders, func() (schedule.Result, error) { return x.meetOnce(ctx, o) })
+}
+
+// pastFirstExpiry repeats a trial during which a token has first expired, since the log-in has added to its changes.
+func pastFirstExpiry[T any](logins *testbed.Logins, forget func(), trial func() (T, error)) (T, error) {
+	before := logins.Renewed()
+	result, err := trial()
+	if err != nil || before || !logins.Renewed() {
+		return result, err
+	}
+	forget()
+	return trial()
+}
+
+// meetOnce adds rounds for a store inside the service, whose races no order of the other steps shows.
+func (x *Pairs) meetOnce(ctx context.Context, o explore.Options) (schedule.Result, error) {
 	if len(x.NoSteps()) > 0 {
 		return x.meetInRounds(ctx)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/pairs"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -67,8 +68,10 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	rivals.Part = t.partOfPairs(turn)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
 	rivals.Itself = repeats || !way.Identical
-	if !rivals.Itself && t.Route.Another != nil {
-		rivals.Rivals = append(slices.Clip(rivals.Rivals), *t.Route.Another)
+	rivals.HasIdentity = !repeats && (t.Target.Key.In != target.KeyInNone || t.Target.Webhook.Active())
+	if another := t.Route.Another; another != nil && (!rivals.Itself || another.Events && rivals.HasIdentity) {
+		rivals.Rivals = append(slices.Clip(rivals.Rivals), *another)
+		rivals.Rivals[len(rivals.Rivals)-1].OnlyBetween = rivals.Itself // the same event under a new id may do nothing
 	}
 	rivals.RacesJobs, rivals.DuplicatesAtLimit = !t.declines(duty.Pair), !t.declines(duty.Limit) && !repeats
 	rivals.MayVary = !t.declines(duty.Pair) && !t.Target.Webhook.Active() // a provider may never send an event that we have put together

@@ -1,5 +1,7 @@
 package probe
 
+import "github.com/idemstorm/idemstorm/harness/facts/result"
+
 import "github.com/idemstorm/idemstorm/harness/judge/combined"
 
 // This file names the stages that other stages follow or rely on.
@@ -8,7 +10,7 @@ import "github.com/idemstorm/idemstorm/harness/judge/combined"
 const Explore = "explore"
 
 // CrashPoints is the name of the stage that others rely on.
-const CrashPoints = "crash-points"
+const CrashPoints = result.StageOfFailures
 
 // wholeSearch names the stage that plays all orders of two duplicates.
 func (t *Test) wholeSearch() string {

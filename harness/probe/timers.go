@@ -36,7 +36,7 @@ func planTimers(t *Test) ([]Stage, error) {
 
 // hasOnlyOwnTimers reports whether the check has seen a timer in a project that shows no scheduler.
 func (t *Test) hasOnlyOwnTimers(known calibration.Calibration) bool {
-	return !t.hasTimers() && known.Timers().FireWithin() > 0
+	return !t.hasTimers() && len(known.Timers()) > 0
 }
 
 // UnplannedTimers returns the stage for such a timer.
@@ -75,9 +75,7 @@ func (t *Test) timersRoute(known calibration.Calibration, dir string) (*timers.R
 		return nil, err
 	}
 	route := timers.NewRoute(t.Pool, pool.Traffic{Target: settled, Known: known, Dir: dir})
-	if t.hasOnlyOwnTimers(known) {
-		route.FireWithin = known.Timers().FireWithin()
-	}
+	route.KnowsTimers = t.hasOnlyOwnTimers(known)
 	return route, nil
 }
 

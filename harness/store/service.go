@@ -37,8 +37,8 @@ type Simulator interface {
 
 // Inventor is a store that may invent answers, for hosts that nobody has described.
 type Inventor interface {
-	// MakeUnreadable sets whether these answers are no JSON.
-	MakeUnreadable(on bool)
+	// Invent sets the text of these answers; "" is the usual one.
+	Invent(text string)
 }
 
 // Caller is a Path to a Service. It has no link: faults change how the service behaves.

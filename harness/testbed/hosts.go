@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -104,7 +105,13 @@ func (b *Testbed) serveCalls(d *seal.Dial) (taken bool) {
 		return false
 	}
 	if conn, err := d.Accept(); err == nil {
-		route := func(host string) *httpwire.Proxy { return b.proxyTo(d, cmp.Or(b.served().ServiceAt(host), otherHosts)) }
+		route := func(host string, h http.Header) *httpwire.Proxy {
+			service := b.served().ServiceAt(host)
+			if service == "" && stripe.IsCall(h) {
+				service = b.served().ServiceAt(stripe.Host)
+			}
+			return b.proxyTo(d, cmp.Or(service, otherHosts))
+		}
 		front := httpwire.Front{Route: route, Ledger: &b.Ledger, Pass: b.guard.Download}
 		front.Serve(d.Context(), conn, net.JoinHostPort(d.Host, strconv.Itoa(d.Port)))
 	}

@@ -271,3 +271,14 @@ func (l *Logins) replace(old, now string) {
 	}
 	l.current.Store(strings.NewReplacer(pairs...))
 }
+
+// PastFirstExpiry repeats a trial during which a token has first expired, since the log-in has taken part in it.
+func PastFirstExpiry[T any](l *Logins, forget func(), trial func() (T, error)) (T, error) {
+	before := l.Renewed()
+	result, err := trial()
+	if err != nil || before || !l.Renewed() {
+		return result, err
+	}
+	forget()
+	return trial()
+}

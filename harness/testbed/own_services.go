@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net"
+	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -117,7 +118,7 @@ func (b *Testbed) passToProcess(d *seal.Dial, to seal.Listener, conn net.Conn) {
 	}
 	_ = conn.Close() // it has shown that the process is up; each call gets a connection of its own
 	if client, err := d.Accept(); err == nil {
-		front := httpwire.Front{Route: func(string) *httpwire.Proxy { return proxy }, Ledger: &b.Ledger}
+		front := httpwire.Front{Route: func(string, http.Header) *httpwire.Proxy { return proxy }, Ledger: &b.Ledger}
 		front.Serve(store.WithCallee(d.Context(), to.Dial), client, net.JoinHostPort(d.Host, strconv.Itoa(d.Port)))
 	}
 }

@@ -43,6 +43,7 @@ type Learner struct {
 	hasty       bool            // the first controls are under way, which wait for no late work
 	orphaned    bool            // see noteFailedJob
 	watches     int             // see WatchTick
+	timers      usualTimers
 }
 
 // New returns a learner for a runner that observes its testbed.

@@ -92,6 +92,7 @@ func (l *Learner) awaitTick(ctx context.Context, s Suspect, plain effect.Window)
 	unexplained := len(s.differencesIn(m.WithTick(s.Window)))
 	within := max(s.Within, measure.Timers(l.ops).FireWithin()) + tickTakes
 	seen := -1
+	measure.FireTimers(ctx, l.ops) // one that has not fired is awaited
 	for range within / lookEvery {
 		if service.Pause(ctx, lookEvery) != nil {
 			return false

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // A watch for timers is cut into slices.
@@ -22,8 +23,26 @@ func AvoidTick(ctx context.Context, operations int) error {
 	return service.Pause(ctx, time.Until(next)+wait.Tick)
 }
 
-// AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
-func AwaitTimers(ctx context.Context, r operation.Runner, atLeast time.Duration) (windows []effect.Window, watched time.Duration) {
+// ticksByItself is the longest timer that needs no help to fire within a watch.
+const ticksByItself = 2 * time.Second
+
+// FireTimers fires the longer timers of the project's own code once. It returns the sites of those that have not fired.
+func FireTimers(ctx context.Context, r operation.Runner) (unfired []string) {
+	sites, _ := Timers(r).LongerThan(ticksByItself)
+	return testbed.Preloads(r.Testbed()).Fire(ctx, sites)
+}
+
+// AwaitTimers follows the operations that have made some changes. It makes their rows as old as the longest timer of the
+// project, fires those timers, lets real time pass, and returns what has changed in each part of it.
+func AwaitTimers(
+	ctx context.Context, r operation.Runner, sent effect.Window, controls *effect.Model, atLeast time.Duration,
+) (windows []effect.Window, watched time.Duration) {
+	if _, longest := Timers(r).LongerThan(ticksByItself); longest > 0 && r.Observer().MayBackdate() {
+		r.Observer().Backdate(ctx, controls.Claims(sent, longest.Round(time.Second)))
+	}
+	for _, site := range FireTimers(ctx, r) {
+		r.Observer().Missing("the test could not fire the timer at " + site + ". Shorten it to 2 s with --env, or write untested: [timer]")
+	}
 	for ; watched < atLeast && ctx.Err() == nil; watched += watchSlice {
 		windows = append(windows, rest(ctx, r, effect.Tested, watchSlice))
 	}

@@ -49,13 +49,7 @@ func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration, of ..
 		w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), func(c effect.Change) bool { return !slices.ContainsFunc(of, c.Holds) })
 	}
 	claims := o.Model().Claims(w, by)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, claim := range claims {
-		if o.Active() && o.recorder.Backdate(ctx, claim) == nil {
-			o.ended = append(o.ended, claim)
-		}
-	}
+	o.Backdate(ctx, claims)
 	var keys []string
 	for _, c := range w.Changes {
 		if c.Expires && c.New != nil {
@@ -68,6 +62,17 @@ func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration, of ..
 		}
 	}
 	return len(claims)+len(keys) > 0
+}
+
+// Backdate sets the times of some rows back. A store that refuses keeps them.
+func (o *Observer) Backdate(ctx context.Context, claims []effect.Lease) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, claim := range claims {
+		if o.Active() && o.recorder.Backdate(ctx, claim) == nil {
+			o.ended = append(o.ended, claim)
+		}
+	}
 }
 
 // MayBackdate reports whether the test has started all stores, and captures their changes.

@@ -1,7 +1,7 @@
 package speed
 
 import (
-	"fmt"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
@@ -10,26 +10,25 @@ import (
 // Timers are the running timers of the project's own code, sorted by site and length.
 type Timers []sleeps.Timer
 
-// longestWatched is the longest timer for which a test waits.
-const longestWatched = time.Minute
+// longestMet is the longest timer whose ticks the trials of a test are likely to meet.
+const longestMet = time.Minute
 
-// FireWithin is the length of the longest timer for which a test waits; 0 for none.
+// FireWithin is the length of the longest such timer; 0 for none.
 func (t Timers) FireWithin() (longest time.Duration) {
 	for _, timer := range t {
-		if timer.Lasts <= longestWatched {
+		if timer.Lasts <= longestMet {
 			longest = max(longest, timer.Lasts)
 		}
 	}
 	return longest
 }
 
-// TooLong names the other timers, as in "the timer of 1h0m0s at jobs.js:7".
-func (t Timers) TooLong() (names []string) {
-	for i, timer := range t {
-		isLongestOfSite := i+1 == len(t) || t[i+1].Site != timer.Site
-		if timer.Lasts > longestWatched && isLongestOfSite {
-			names = append(names, fmt.Sprintf("the timer of %v at %s", timer.Lasts.Round(time.Second), timer.Site))
+// LongerThan returns the sites of the timers that outlast a time, and the length of the longest.
+func (t Timers) LongerThan(d time.Duration) (sites []string, longest time.Duration) {
+	for _, timer := range t {
+		if timer.Lasts > d {
+			sites, longest = append(sites, timer.Site), max(longest, timer.Lasts)
 		}
 	}
-	return names
+	return slices.Compact(sites), longest
 }

@@ -1,12 +1,14 @@
 package workload
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -27,16 +29,24 @@ var spellingsShape = Shape{
 			}
 			original := b.send(o)
 			if i%2 == 1 {
-				b.send(variants[0])
-				variants = variants[1:]
+				rival := max(0, slices.IndexFunc(variants, func(v history.Operation) bool { return v.Request != o.Request || !b.mayCompareBytes() }))
+				b.send(variants[rival])
+				variants = slices.Delete(variants, rival, rival+1)
 			}
 			for _, v := range variants {
 				v.Group, v.After = 0, original
+				v.Once = v.Once || v.Request == o.Request && !bytes.Equal(v.Body, o.Body) && b.mayCompareBytes()
 				b.send(v)
 			}
 			b.scopeVariants(o, original)
 		}
 	},
+}
+
+// mayCompareBytes reports whether the service may refuse another spelling, which it must still not execute.
+func (b *builder) mayCompareBytes() bool {
+	p := b.contract.Promise(contract.Respelled)
+	return !b.contract.Traced && (p.Does != contract.Replays || p.Or != contract.Unstated)
 }
 
 // stringValue finds the first letter of a string value in JSON.
@@ -66,7 +76,7 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 	case body == "" && !b.contract.Traced:
 		return append(out, same(*o, "byte for byte", body))
 	case !object:
-		return append(out, other(*o, "empty", ""), same(*o, "byte for byte", body))
+		return append(out, b.invalid(*o, "empty", ""), same(*o, "byte for byte", body))
 	}
 	if at := stringValue.FindStringSubmatchIndex(body); at != nil {
 		letter := body[at[4]]
@@ -86,11 +96,11 @@ func (b *builder) objectVariants(o history.Operation) []history.Operation {
 		same(o, "byte for byte", body),
 		same(o, "white space", spacedOut(body)),
 		same(o, "key order", reverseMembers(body)),
-		other(o, "not JSON", strings.TrimSuffix(body, "}")),
-		other(o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
-		other(o, "empty", ""),
-		other(o, "null", "null"),
-		other(o, "array", "["+body+"]"),
+		b.invalid(o, "not JSON", strings.TrimSuffix(body, "}")),
+		b.invalid(o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
+		b.invalid(o, "empty", ""),
+		b.invalid(o, "null", "null"),
+		b.invalid(o, "array", "["+body+"]"),
 	}
 	// A service may read no body, null and {} as the same request. The bundled server keeps them all, for its released plans.
 	isEmpty := strings.Join(strings.Fields(body), "") == "{}" && !b.contract.Traced
@@ -116,6 +126,14 @@ func same(o history.Operation, spelling, body string) history.Operation {
 func other(o history.Operation, spelling, body string) history.Operation {
 	o.Spelling, o.Body = "other: "+spelling, []byte(body)
 	o.Request += "/" + spelling
+	return o
+}
+
+// invalid is a body that no client sends. A service may always answer it with an error, so it is not retried.
+func (b *builder) invalid(o history.Operation, spelling, body string) history.Operation {
+	if o = other(o, spelling, body); !b.contract.Traced {
+		o.Once, o.Retry = true, ""
+	}
 	return o
 }
 

@@ -13,6 +13,8 @@ type Finding struct {
 	Route    string `json:"route,omitempty"`    // in a test of several
 	Accepted string `json:"accepted,omitempty"` // the reason that the target file gives
 	Warning  bool   `json:"warning,omitempty"`  // it is only a wrong answer, and the test is not strict
+
+	AnyTrigger bool `json:"-"` // it is from a scenario with faults, which has races too
 }
 
 // Fails reports whether a finding fails the service. A warning does not, nor one that the target file accepts.

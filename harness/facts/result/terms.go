@@ -14,7 +14,7 @@ type Accepted struct {
 
 	Harms    []string `yaml:"harms" json:"harms,omitempty"`       // as idemstorm accept names them, such as doubled orders
 	Pair     []string `yaml:"pair" json:"pair,omitempty"`         // in place of routes: two routes that do those harms together
-	FoundBy  string   `yaml:"found_by" json:"found_by,omitempty"` // the stage that must run before a harm counts as gone; default: all
+	FoundBy  string   `yaml:"found_by" json:"found_by,omitempty"` // the stage that has found it, and so its trigger; it must run before a harm counts as gone. Default: all
 	Thorough bool     `yaml:"thorough" json:"thorough,omitempty"` // a short test cannot show that those harms are gone
 }
 
@@ -28,10 +28,18 @@ func (a Accepted) appliesIn(stage string) bool {
 	return len(a.Stages) == 0 || slices.Contains(a.Stages, stage) || slices.Contains(a.Stages, WholeStage(stage))
 }
 
+// StageOfFailures is the stage of a test whose findings follow a failure. Those of the others follow a retry or a race.
+const StageOfFailures = "crash-points"
+
+// hasTriggerOf keeps an accepted race from covering the same harm after a failure, and the other way round.
+func (a Accepted) hasTriggerOf(f Finding) bool {
+	return a.FoundBy == "" || f.AnyTrigger || (WholeStage(a.FoundBy) == StageOfFailures) == (WholeStage(f.Stage) == StageOfFailures)
+}
+
 // Covers reports whether an entry accepts one harm of a finding at its route.
 func Covers(a Accepted, f Finding, harm string) bool {
 	switch {
-	case !a.appliesIn(f.Stage):
+	case !a.appliesIn(f.Stage), !a.hasTriggerOf(f):
 		return false
 	case len(a.Harms) == 0:
 		return slices.Contains(a.Checks, f.Invariant)
@@ -61,6 +69,8 @@ func Acceptance(accepted []Accepted, f Finding) (reason string, unknown []string
 type Terms struct {
 	Accept []Accepted `json:"accept,omitempty"`
 	Warns  bool       `json:"warns,omitempty"` // a wrong answer beside right data is only a warning
+
+	AnyTrigger bool `json:"-"` // see Finding
 }
 
 // At leaves out what is accepted only at routes with other names.
@@ -74,7 +84,7 @@ func (t Terms) At(route ...string) Terms {
 
 // Weigh makes a finding of the violation of a stage or a scenario.
 func (t Terms) Weigh(v Violation, stage string) Finding {
-	f := Finding{Violation: v, Stage: stage}
+	f := Finding{Violation: v, Stage: stage, AnyTrigger: t.AnyTrigger}
 	f.Accepted, _ = Acceptance(t.Accept, f)
 	f.Warning = t.Warns && v.OfAnswer && f.Accepted == ""
 	return f

@@ -22,7 +22,9 @@ func (r *Run) Weigh() {
 		}
 		first := result.Violation{Invariant: f.Invariant, Harms: f.Violations[0].Harms, OfAnswer: f.Violations[0].OfAnswer}
 		for _, route := range r.routesOf(*f) {
-			weighed := r.Terms.At(route.Route, route.Endpoint).Weigh(first, r.Scenario)
+			terms := r.Terms.At(route.Route, route.Endpoint)
+			terms.AnyTrigger = len(r.Faults) > 0
+			weighed := terms.Weigh(first, r.Scenario)
 			if f.Accepted, f.Warning = weighed.Accepted, weighed.Warning; weighed.Accepted == "" {
 				break
 			}

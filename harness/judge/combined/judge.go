@@ -142,7 +142,7 @@ func (v *Verdict) unconfirmed(s Stage, accepted []result.Accepted) []string {
 			}
 		}
 		isAccepted := func(f Finding) bool { // it would be so with the suspected harms too, in any stage
-			f.Stage, f.Harms, f.Pair = s.Name, suspicion.Harms, ""
+			f.Stage, f.Harms, f.Pair, f.AnyTrigger = s.Name, suspicion.Harms, "", true
 			_, unknown := result.Acceptance(accepted, f)
 			return slices.Contains(suspicion.Checks, f.Invariant) && len(unknown) == 0
 		}
@@ -221,8 +221,8 @@ func (s Stage) judge(o result.Outcome, accepted []result.Accepted) StageVerdict 
 	}
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
-		weighed := result.Terms{Accept: accepted, Warns: s.Warns}.Weigh(f.Violation, s.Name)
-		f.Stage, f.Accepted, f.Warning = weighed.Stage, weighed.Accepted, weighed.Warning
+		weighed := result.Terms{Accept: accepted, Warns: s.Warns, AnyTrigger: v.Kind == Run}.Weigh(f.Violation, s.Name)
+		f.Stage, f.Accepted, f.Warning, f.AnyTrigger = weighed.Stage, weighed.Accepted, weighed.Warning, weighed.AnyTrigger
 		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = result.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue

@@ -67,3 +67,6 @@ func (c clock) renews(was, is scalar) bool {
 	unit := c.unit(is)
 	return unit != 0 && float(was.N)*unit <= c.to && float(is.N)*unit >= c.from
 }
+
+// KeyExpiry is the column of a key whose time to live was made longer, while its value stayed as it was.
+const KeyExpiry = "key_expires_at"

@@ -94,7 +94,7 @@ func (rs *ruleSet) learnExpiringWork() {
 			continue
 		}
 		for _, each := range []tallies{talliesOf(rs.controls.firsts, a), talliesOf(rs.controls.agains, a)} {
-			pacesAttempts := each.some(func(t *tally) bool { return t.timelike }) && each.constant()
+			pacesAttempts := each.some(func(t *tally) bool { return t.timelike }) && each.constant() && a.Column != KeyExpiry
 			switch {
 			case !each.accumulates():
 			case a.quantity == added && !(rs.answers.keepsAnswers(a.Table) && !talliesOf(rs.controls.agains, a).accumulates()),

@@ -22,6 +22,7 @@ type Facts struct {
 	Single  []effect.Window `json:"single"` // with one process of each kind, and no duplicate
 	Usual   []effect.Window `json:"usual"`  // in equal parts of the time
 	Shared  []Write         `json:"shared,omitempty"`
+	Fired   bool            `json:"fired,omitempty"`   // all timers are known, and each has fired
 	Twinned []string        `json:"twinned,omitempty"` // the workers whose second process is a guess
 }
 
@@ -48,7 +49,7 @@ func (f Facts) Judge() (o result.Outcome) {
 		switch t := f.surplus(whole, reference); {
 		case t != nil:
 			f.decide(&o, t, reference)
-		case len(reference.changes) > 0:
+		default:
 			o.Ledger = o.Ledger.Add(whole.entry(result.AccountCompared))
 		}
 	}
@@ -78,8 +79,8 @@ func (f Facts) surplus(whole, single *tally) *tally {
 func (f Facts) exceeds(t, single *tally) bool {
 	more := len(t.changes) > len(single.changes)
 	switch {
-	case len(single.changes) == 0: // the single process has missed that tick
-		return len(t.changes) > 1 && len(f.Shared) > 0
+	case len(single.changes) == 0: // the single process may have missed that tick
+		return more && f.Fired || len(t.changes) > 1 && len(f.Shared) > 0
 	case t.isNumber() && single.sum().Sign() != 0: // a store may show two writes as one change
 		times := new(big.Rat).Quo(t.sum(), single.sum())
 		return times.Cmp(big.NewRat(1, 1)) > 0 && (more || times.IsInt())

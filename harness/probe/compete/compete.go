@@ -14,7 +14,8 @@
 //
 // search.go finds a state with room for one, and experiment.go has the trials that prove it. The second request is the
 // main request under a new key, a request to another route (rivals.go), or the main request with one other value
-// (variation.go, locks.go). A request that only adds to a total needs none (additions.go).
+// (variation.go, locks.go). A request that only adds to a total needs none (additions.go). late_retry.go sends
+// the main request again after the second one.
 package compete
 
 import "context"
@@ -33,6 +34,7 @@ func Run(ctx context.Context, runner Runner, o Options) (Outcome, error) {
 		s.resumePair(ctx)
 	case o.hasItself():
 		s.prepare(ctx, nil)
+		s.retryAfterSecond(ctx)
 		s.raceOperations(ctx, Trial{})
 	case o.hasVariation():
 		s.prepare(ctx, nil)

@@ -4,12 +4,13 @@ import "github.com/idemstorm/idemstorm/harness/judge/duty"
 
 // Options say who competes with the main request.
 type Options struct {
-	Route   string // the name of the main request, such as "POST /orders"
-	Itself  bool   // the main request can be sent as a new operation
-	Varies  bool   // it cannot, but another value in it may make a new operation
-	MayVary bool   // the test may change a value of the request
-	Rivals  []Rival
-	Part    Part
+	Route       string // the name of the main request, such as "POST /orders"
+	Itself      bool   // the main request can be sent as a new operation
+	Varies      bool   // it cannot, but another value in it may make a new operation
+	HasIdentity bool   // it has a key or the id of an event, so it is the same operation whenever it comes again
+	MayVary     bool   // the test may change a value of the request
+	Rivals      []Rival
+	Part        Part
 
 	RacesJobs         bool       // the jobs of two requests race too
 	DuplicatesAtLimit bool       // the request that reaches a limit gets duplicates

@@ -23,6 +23,8 @@ type Rival struct {
 	// StandsIn says that the rival takes the place of a second operation of the main request. Its first way that meets
 	// that request counts, and the two are raced at the limit. It must be the last rival.
 	StandsIn bool
+	// OnlyBetween says that the rival is not raced. It is only sent between the main request and its retry.
+	OnlyBetween bool
 }
 
 // Raced says which of two routes races their pair. That route does so each time that its stage runs.
@@ -54,7 +56,7 @@ func (s *session) raceRivals(ctx context.Context) (standsIn bool) {
 		if !s.goesOn(ctx) {
 			break
 		}
-		if !succeeds {
+		if !succeeds && !rival.OnlyBetween {
 			refused = append(refused, rival.Name)
 		}
 		taken := opponent != nil && rival.Raced.take(s.Route)
@@ -62,8 +64,9 @@ func (s *session) raceRivals(ctx context.Context) (standsIn bool) {
 			continue
 		}
 		s.prepare(ctx, opponent)
+		s.retryAfterSecond(ctx)
 		standsIn = rival.StandsIn
-		if !standsIn {
+		if !standsIn && !rival.OnlyBetween {
 			s.race(ctx, Trial{})
 		}
 	}

@@ -28,6 +28,7 @@ type Trial struct {
 	Vary      Variation       // makes the second request differ from the main one
 	Ways      []target.Target // replace the second request. They are sent up to the first answer that is no 4xx
 
+	Retried        bool // in a race, the sender of the second request then sends the main request again
 	AwaitJobs      bool // the jobs of each request end before the next request is sent
 	CheckRules     bool // fill in Result.Harmful
 	Unjudged       bool // the state is a guess, so the report does not mention what happens, such as an unfinished job

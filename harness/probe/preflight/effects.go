@@ -82,7 +82,6 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	judged := judgeControls(o.Facts())
 	judged.Decisive, judged.Gaps = learner.Decides(), learner.Gaps()
 	judged.Timers = timers
-	judged.NotChecked = append(judged.NotChecked, judged.Timers.TooLong()...)
 	for _, runtime := range testbed.LackingPreloads(c.Bed) {
 		judged.NotChecked = append(judged.NotChecked, "timers and lines of code under "+runtime+", since it did not load the test's preload")
 	}

@@ -10,7 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/engine/calibration"
+	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
@@ -18,7 +19,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/store"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // This file finds out whether the service reads the answers that the test invents. One request gets the usual {}, and
@@ -50,38 +53,52 @@ type reaction struct {
 	status int
 	tables map[string]bool
 	errors map[string]string // lines of the log, by their form
+
+	members []string // of the answer, that it has looked for
+	watched bool     // members has all of them
 }
 
 // reactsWithin bounds a request whose service may repeat its call for ever.
 const reactsWithin = 5 * time.Second
 
-// tryUnreadable says whether the service reads the invented answers, and asks if they keep it from its work. If it
+// tryUnreadable asks for real answers if the service reads the invented ones. If it
 // reads them, the experiment may have left work half done, so the testbed is of no further use.
 func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	if len(c.invented.calls) == 0 {
 		return false
 	}
 	defer c.ops.Observe(ctx, c.started).Close()
-	usual, unreadable := c.react(ctx, false), c.react(ctx, true)
+	usual, unreadable := c.react(ctx, sleeps.WatchedAnswer), c.react(ctx, "Idemstorm tests whether the service reads this answer")
 	reads, doubt := judgeReactions(usual, unreadable, c.invented.worksBeside)
-	if !reads || ctx.Err() != nil {
+	if doubt == (stopSign{}) || ctx.Err() != nil {
 		return reads
-	}
-	if doubt == (stopSign{}) {
-		assumed := fmt.Sprintf("the service reads the answer to %s, and does all its work with the {} that the test invents",
-			strings.Join(c.invented.calls, " and "))
-		c.learn(calibration.Calibration{Assumed: []string{assumed}})
-		c.say(CheckNote{Unjudged, "calls: it is assumed that " + assumed + ". " + c.Bed.Ledger.NeutralHint()})
-		return true
 	}
 	for _, host := range hostsOf(c.invented.calls) {
 		q := result.Question{Kind: result.UndeclaredCall, Place: host, Owner: host, Example: doubt.logged, Text: fmt.Sprintf(
-			"The service reads the {} with which the test answers for %s. It then %s, so its work may be untested. "+
-				"Write calls: {%q: {from: FILE, once: [%s]}}, with an OpenAPI document, a HAR or one example of the answer.",
-			host, doubt.then, host, strings.Join(writesAt(host, c.invented.calls), ", "))}
+			"The service reads the {} with which the test answers for %s. It then %s, so its work may be untested. %s",
+			host, doubt.then, offerAnswers(host, c.invented.calls, usual.members))}
 		c.ask(CheckNote{Unjudged, strings.TrimSpace("calls: " + q.Text + " " + q.Example)}, q)
 	}
 	return true
+}
+
+// offerAnswers names the line that gives a host real answers.
+func offerAnswers(host string, calls, members []string) string {
+	members = slices.DeleteFunc(slices.Clone(members), func(name string) bool { return name == "*" })
+	if len(members) == 0 {
+		return fmt.Sprintf("Write calls: {%q: {from: FILE, once: [%s]}}, with an OpenAPI document, a HAR or one example of the answer.",
+			host, strings.Join(writesAt(host, calls), ", "))
+	}
+	var offer httpwire.Offer
+	for _, call := range calls {
+		if request, is := strings.CutSuffix(call, " at "+host); is {
+			offer.Answer(request, "{"+strings.Join(members[:min(len(members), 8)], ": VALUE, ")+": VALUE}")
+			if !strings.HasPrefix(request, "GET ") {
+				offer.Once(request)
+			}
+		}
+	}
+	return fmt.Sprintf("Write calls: {%s}, with the values of a success.", offer.At(host))
 }
 
 func hostsOf(calls []string) (hosts []string) {
@@ -118,15 +135,21 @@ func judgeReactions(usual, unreadable reaction, worksBeside bool) (reads bool, d
 		}
 		return ""
 	}
+	same := usual.status == unreadable.status && maps.Equal(usual.tables, unreadable.tables) && onlyIn(unreadable, usual) == ""
+	members := slices.DeleteFunc(slices.Clone(usual.members), func(name string) bool { return name == "*" })
 	switch logged := onlyIn(usual, unreadable); {
-	case usual.status == unreadable.status && maps.Equal(usual.tables, unreadable.tables) && onlyIn(unreadable, usual) == "":
+	case same && len(members) == 0:
 		return false, stopSign{}
 	case logged != "":
 		return true, stopSign{"logs an error", fmt.Sprintf("%.200s", logged)}
 	case !worksBeside:
 		return true, stopSign{then: "saves nothing but its answer"}
+	case len(members) > 0:
+		return true, stopSign{then: "looks in vain for " + strings.Join(members[:min(len(members), 8)], ", ")}
+	case usual.watched && len(usual.members) == 0: // it only parses the answer
+		return true, stopSign{}
 	}
-	return true, stopSign{}
+	return true, stopSign{then: "may take another branch than in production"}
 }
 
 var (
@@ -135,7 +158,7 @@ var (
 )
 
 // react sends a fresh request. An error counts as a reaction without a status.
-func (c *targetCheck) react(ctx context.Context, unreadable bool) reaction {
+func (c *targetCheck) react(ctx context.Context, answer string) reaction {
 	r := reaction{tables: map[string]bool{}, errors: map[string]string{}}
 	var request controls.Request
 	err := c.ops.Begin(ctx, operation.Experiment, func(ctx context.Context) (err error) {
@@ -146,14 +169,17 @@ func (c *targetCheck) react(ctx context.Context, unreadable bool) reaction {
 		return r
 	}
 	for _, inventor := range store.Having[store.Inventor](c.Bed.Attached()) {
-		inventor.MakeUnreadable(unreadable)
-		defer inventor.MakeUnreadable(false)
+		inventor.Invent(answer)
+		defer inventor.Invent("")
 	}
+	preloads := testbed.Preloads(c.Bed)
+	logged := preloads.Mark()
 	marks := service.MarkLogsOf(slices.Concat(c.Bed.Replicas, c.Bed.Companions))
 	asking, cancel := context.WithTimeout(ctx, reactsWithin)
 	defer cancel()
 	r.status, _, _ = request.Send(asking)
 	ended, _ := c.ops.End(ctx, operation.Experiment, operation.Sent{MayNeverEnd: true}) // the caller asks ctx
+	r.members, r.watched = preloads.Members(logged)
 	for _, change := range ended.Window.Changes {
 		if c.invented.tables[change.Table] {
 			r.tables[change.Table] = true

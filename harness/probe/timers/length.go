@@ -1,7 +1,6 @@
 package timers
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -18,22 +17,23 @@ const longestWatch = 95 * time.Second
 
 // watch lets time pass in rounds. In each round, all timers fire.
 func (p *pair) watch(ctx context.Context) error {
-	f, period := &p.facts, cmp.Or(p.host.FireWithin, longestWatch)
-	for _, w := range p.watched {
-		period = max(period, w.FireWithin)
+	const tickTakes = 2 * time.Second
+	f, period := &p.facts, time.Duration(0)
+	if !p.host.KnowsTimers || slices.ContainsFunc(p.watched, func(w watched) bool { return !w.KnowsTimers }) {
+		period = longestWatch
 	}
+	f.Fired = period == 0
 	for f.Watched < longestWatch && ctx.Err() == nil {
-		const tickTakes = 2 * time.Second
 		round := min(period+p.meeting.patience+tickTakes, longestWatch-f.Watched)
 		var single []effect.Window
 		var waiting sync.WaitGroup
-		waiting.Go(func() { single, _ = measure.AwaitTimers(ctx, p.single.Operations, round) })
-		usual, watched := measure.AwaitTimers(ctx, p.usual.Operations, round)
+		waiting.Go(func() { single, _ = measure.AwaitTimers(ctx, p.single.Operations, p.sent.single, p.host.model, round) })
+		usual, watched := measure.AwaitTimers(ctx, p.usual.Operations, p.sent.usual, p.host.model, round)
 		waiting.Wait()
 		f.Single = append(f.Single, single...)
 		f.Usual = append(f.Usual, usual...)
 		f.Watched += watched
-		if !p.mayCatchUp(single) {
+		if p.sent.single, p.sent.usual = (effect.Window{}), (effect.Window{}); !p.mayCatchUp(single) {
 			break
 		}
 	}

@@ -33,6 +33,7 @@ type pair struct {
 
 	tried   []*Route // after the host
 	watched []watched
+	sent    struct{ single, usual effect.Window }   // what the operations have changed
 	early   struct{ single, usual []effect.Change } // of ticks during the operations
 	facts   timer.Facts                             // that hold for all its routes
 	err     error
@@ -49,7 +50,7 @@ type watched struct {
 // another pair.
 func (p *pair) fill(ctx context.Context, others []*Route) (left []*Route) {
 	p.err = p.open(ctx)
-	if p.err == nil && p.host.FireWithin == 0 {
+	if p.err == nil && !p.host.KnowsTimers {
 		p.err = measure.AvoidTick(ctx, 1+len(others))
 	}
 	if p.err == nil {
@@ -97,6 +98,7 @@ func (p *pair) send(ctx context.Context, r *Route) error {
 	err = cmp.Or(err, errOfSingle)
 	usual.executed = err == nil && (r == p.host || r.isExecutedIn(usual.window) && r.isExecutedIn(single.window)) // the host has the data of its check
 	p.admit(r, usual)
+	p.sent.single, p.sent.usual = joined(p.sent.single, single.window), joined(p.sent.usual, usual.window)
 	dropUsualWork(&single.window, r.facts.Controls)
 	dropUsualWork(&usual.window, r.facts.Controls)
 	p.early.single = append(p.early.single, single.window.Changes...)
@@ -104,6 +106,11 @@ func (p *pair) send(ctx context.Context, r *Route) error {
 		p.early.usual = append(p.early.usual, usual.window.Changes...)
 	}
 	return err
+}
+
+func joined(earlier, w effect.Window) effect.Window {
+	w.Changes = slices.Concat(earlier.Changes, w.Changes)
+	return w
 }
 
 func (p *pair) admit(r *Route, s sent) {

@@ -5,7 +5,6 @@ package timers
 import (
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
@@ -15,8 +14,8 @@ import (
 
 // Route is one whose rows are to be watched.
 type Route struct {
-	// FireWithin is the length of the service's longest timer; 0 if that is not known, as with a library for cron jobs.
-	FireWithin time.Duration
+	// KnowsTimers says that the preloads can fire each timer of the service. With a library for cron jobs, real time must pass.
+	KnowsTimers bool
 
 	pool    *pool.Pool
 	traffic pool.Traffic

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 )
 
@@ -34,7 +35,7 @@ type Replayer struct {
 	Rule     Rule
 	Mismatch string       // Refuses or Replays; "" refuses only for a standard key
 	Next     http.Handler // answers at once
-	Account  bool         // a key belongs to all paths, and a call that is refused with 400 leaves it free
+	Account  bool         // a key belongs to all paths, and a call with an invalid parameter leaves it free
 
 	Lives
 
@@ -115,7 +116,7 @@ func (s *Replayer) answer(w http.ResponseWriter, r *http.Request, t Trouble) (en
 	case Fresh:
 		first = &result{httptest.NewRecorder(), t.Fails}
 		s.Next.ServeHTTP(first, r)
-		if first.Code == http.StatusNotFound || s.Account && first.Code == http.StatusBadRequest { // no endpoint has run
+		if first.Code == http.StatusNotFound || s.Account && refusesParameter(first.Body.Bytes()) { // no endpoint has run
 			s.keys.Release(id)
 		} else {
 			end = func() { s.keys.Finish(id, compared, first) }
@@ -139,4 +140,10 @@ func (s *Replayer) answer(w http.ResponseWriter, r *http.Request, t Trouble) (en
 	w.WriteHeader(first.Code)
 	_, _ = w.Write(first.Body.Bytes())
 	return end
+}
+
+// refusesParameter reports whether an answer is one of Stripe's validation. A refusal about a state is kept like any answer.
+func refusesParameter(answer []byte) bool {
+	var refusal struct{ Error struct{ Code string } }
+	return json.Unmarshal(answer, &refusal) == nil && strings.HasPrefix(refusal.Error.Code, "parameter_")
 }

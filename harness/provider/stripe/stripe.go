@@ -20,6 +20,11 @@ const Host = "api.stripe.com"
 // Serves reports whether a host is Stripe's. Its SDKs also call files.stripe.com, connect.stripe.com and others.
 func Serves(host string) bool { return strings.HasSuffix(host, ".stripe.com") }
 
+// IsCall reports whether one of Stripe's SDKs has sent a request, to whatever address.
+func IsCall(h http.Header) bool {
+	return h.Get("Stripe-Version") != "" || h.Get("X-Stripe-Client-User-Agent") != ""
+}
+
 // Creations are the calls that one operation may make only once, unless the target file lists others.
 func Creations() []string {
 	return []string{"POST " + intents.path, "POST " + charges.path, "POST " + refunds.path, "POST " + sessions.path}

@@ -32,8 +32,10 @@ func TestKeysAndStatesLetMoneyMoveOnce(t *testing.T) {
 	post(intents.path, "a", payment, id)
 	post(intents.path, "a", "amount=1&currency=eur", "idempotency_error")
 	post(charges.path, "a", payment, "idempotency_error")
+	post(refunds.path, "early", "payment_intent="+id, "no successful charge")
 	post(intents.path+"/"+id+"/confirm", "b", "", needsCapture)
 	post(intents.path+"/"+id+"/capture", "c", "", succeeded)
+	post(refunds.path, "early", "payment_intent="+id, "no successful charge")
 	post(intents.path+"/"+id+"/capture", "d", "", "payment_intent_unexpected_state")
 	rewind := account.Checkpoint()
 	for range 2 { // a rewind undoes the refund and frees its key, and keeps the payment

@@ -104,6 +104,14 @@ func (l Log) Rests(site string) bool {
 	return open == 0
 }
 
+// Sites lists each site of the events once.
+func (l Log) Sites() (sites []string) {
+	for _, e := range l {
+		sites = append(sites, e.Site)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(sites)))
+}
+
 // At returns the events of one site.
 func (l Log) At(site string) Log {
 	return slices.DeleteFunc(slices.Clone(l), func(e Event) bool { return e.Site != site })

@@ -4,6 +4,7 @@ package sleeps
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -103,6 +104,8 @@ promises.setInterval(30000)
 setInterval(Date, 3600000)
 clearTimeout(setTimeout(Date, 40000))
 timers.clearInterval(setInterval(Date, 40000))
+{ using timer = setTimeout(Date, 40000) }
+setTimeout(Date, 40000).close(); clearTimeout(+setTimeout(Date, 40000))
 await promises.setTimeout(40000, 0, { signal: AbortSignal.abort() }).catch(Date)
 setTimeout(process.exit, 500)`,
 		"python3": `import asyncio, os, threading; loop = asyncio.new_event_loop()
@@ -183,6 +186,56 @@ func TestAProcessThatServesWithoutThePreloadIsNamed(t *testing.T) {
 		_ = cmd.Wait()
 		if title != "own\n" || !slices.Equal(got, want) {
 			t.Errorf("%s: the title is %q, and %q lack the preload", command, title, got)
+		}
+	}
+}
+
+func TestEachKindOfTimerCanBeFiredAndAnInventedAnswerIsWatched(t *testing.T) {
+	// Each program prints six lines once its timers have fired.
+	dir := projectWith(t, map[string]string{
+		"node": `const promises = require('timers/promises'), say = () => console.log('fired')
+setTimeout(say, 3e6)
+setInterval(say, 3e6)
+promises.setTimeout(3e6).then(say)
+new Promise((done) => setTimeout(done, 3e6)).then(say)
+const made = Promise.withResolvers(); setTimeout(made.resolve, 3e6); made.promise.then(say)
+;(async () => { for await (const _ of promises.setInterval(3e6)) say() })()
+console.log(JSON.parse(process.argv[2]).approved)`,
+		"python3": `import asyncio, json, os, sys, threading, time
+def say(*_): os.write(1, b"fired\n")
+threading.Timer(3000, say).start()
+threading.Thread(target=lambda: say(time.sleep(3000))).start()
+threading.Thread(target=lambda: say(threading.Event().wait(3000))).start()
+async def nap(): say(await asyncio.sleep(3000))
+loop = asyncio.new_event_loop(); loop.call_later(3000, say)
+loop.call_later(3001, say)
+task = loop.create_task(nap())
+print(json.loads(sys.argv[1]).get("approved"), flush=True); loop.run_forever()`,
+	})
+	for _, runtime := range []string{"node", "python3"} {
+		p := written(t)
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		cmd := exec.CommandContext(ctx, runtime, runtime, WatchedAnswer)
+		cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), p.Variables(process.Spec{Dir: dir})...), os.Stderr
+		out, _ := cmd.StdoutPipe()
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		lines, fired := bufio.NewScanner(out), 0
+		lines.Scan()
+		_ = process.Poll(ctx, nil, func() bool { return len(p.Running(time.Now())) == 6 })
+		var sites []string
+		for _, timer := range p.Running(time.Now()) {
+			sites = append(sites, timer.Site)
+		}
+		p.Fire(ctx, sites)
+		for fired < 6 && lines.Scan() {
+			fired++
+		}
+		stop()
+		_ = cmd.Wait()
+		if members, _ := p.Members(0); fired != 6 || !slices.Equal(members, []string{"approved"}) {
+			t.Errorf("%s: %d of %q have fired, and it looked for %q", runtime, fired, sites, members)
 		}
 	}
 }

@@ -1,5 +1,5 @@
-// Package sleeps gives Node and Python a preload that logs the long sleeps of a project, and can shorten them while the
-// process runs. Package operation decides which ones, and when.
+// Package sleeps gives Node and Python a preload that logs the long sleeps of a project, and can shorten or fire them while
+// the process runs. Package operation decides which ones, and when.
 package sleeps
 
 import (
@@ -22,6 +22,7 @@ var files embed.FS
 const (
 	logFile   = "log"
 	shortFile = "short"
+	fireFile  = "fire" // each new line lists the sites whose timers are to fire
 )
 
 // Preloads are those of one testbed. A nil value logs nothing and shortens nothing.
@@ -44,6 +45,7 @@ func Write() (*Preloads, error) {
 		os.CopyFS(folder.Path, content),
 		os.WriteFile(p.path(logFile), nil, 0o600),
 		os.WriteFile(p.path(shortFile), nil, 0o600),
+		os.WriteFile(p.path(fireFile), nil, 0o600),
 		// Node does not start without its preload, and a start command may change the user.
 		os.Chmod(folder.Path, 0o711),
 		os.Chmod(p.path(nodeFile), 0o644),

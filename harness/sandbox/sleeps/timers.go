@@ -2,9 +2,15 @@ package sleeps
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"maps"
+	"os"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/base/process"
 )
 
 // Timer is a timer or a sleep of the project's own code.
@@ -22,7 +28,7 @@ func (p *Preloads) Running(now time.Time) []Timer {
 		timer := Timer{e.Site, e.Lasts}
 		if slices.Contains([]string{"begin", "set", "every"}, e.word) {
 			open[timer] = append(open[timer], e)
-		} else if len(open[timer]) > 0 {
+		} else if len(open[timer]) > 0 && e.word != hurried {
 			open[timer] = open[timer][1:]
 		}
 	}
@@ -31,4 +37,36 @@ func (p *Preloads) Running(now time.Time) []Timer {
 	return slices.SortedFunc(maps.Keys(open), func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Lasts, b.Lasts))
 	})
+}
+
+// hurried is the word with which a preload confirms that it has fired a timer.
+const hurried = "hurried"
+
+// Fire lets each timer of some sites fire once, in all processes. It returns the sites at which none has done so in time.
+func (p *Preloads) Fire(ctx context.Context, sites []string) (unfired []string) {
+	const within = 3 * time.Second
+	if p == nil || len(sites) == 0 {
+		return sites
+	}
+	mark := p.Mark()
+	file, err := os.OpenFile(p.path(fireFile), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return sites
+	}
+	defer file.Close()
+	if _, err := fmt.Fprintln(file, strings.Join(sites, "\t")); err != nil {
+		return sites
+	}
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	unfired = slices.Clone(sites)
+	_ = process.Poll(ctx, nil, func() bool { // unfired says how it has ended
+		for _, e := range p.entries(mark) {
+			unfired = slices.DeleteFunc(unfired, func(site string) bool {
+				return site == e.Site && slices.Contains([]string{hurried, "fire", "end", "clear"}, e.word)
+			})
+		}
+		return len(unfired) == 0
+	})
+	return unfired
 }

@@ -48,8 +48,8 @@ func VariablesFor(dir string, spec process.Spec) (added []string) {
 	return added
 }
 
-// restrictsNode matches what would forbid a preload outside the project.
-var restrictsNode = regexp.MustCompile(`--(experimental-)?(permission|policy)\b|\bdeno\b`)
+// restrictsNode matches what would forbid a preload outside the project, and a file of options that our variable would displace.
+var restrictsNode = regexp.MustCompile(`--(experimental-)?(permission|policy)\b|\bdeno\b|\bnode(\s+-\S+)*\s+--(experimental-(default-)?)?config-file`)
 
 func lastValue(env []string, name string) string {
 	for _, assignment := range slices.Backward(env) {

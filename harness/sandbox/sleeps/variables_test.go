@@ -19,3 +19,16 @@ func TestOnlyADefaultYieldsToOurValue(t *testing.T) {
 		}
 	}
 }
+
+func TestOurVariableDisplacesNoFileOfOptions(t *testing.T) {
+	for command, want := range map[string]bool{
+		"node --config-file=node.json server.js":            true,
+		"node --watch --experimental-default-config-file .": true,
+		"node server.js --config-file=shop.json":            false,
+		"babel --config-file=b.json src && node server.js":  false,
+	} {
+		if restrictsNode.MatchString(command) != want {
+			t.Errorf("%s: want %v", command, want)
+		}
+	}
+}

@@ -16,8 +16,8 @@ import (
 // inventor answers for the hosts that nobody has described.
 type inventor struct {
 	callkey.Lives
-	unreadable atomic.Bool
-	places     []string // see store.Service
+	text   atomic.Pointer[string] // see Invent
+	places []string               // see store.Service
 }
 
 // ByAction reports whether the proxy tells the calls of one method and path apart by their action. It does not if the
@@ -29,16 +29,16 @@ func (i *inventor) ByAction(kind string) bool {
 
 func (i *inventor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body) // the proxy has it in memory
-	switch {
+	switch text := i.text.Load(); {
 	case aws.AnswerQuery(w, r, callkey.Read(r, body).Fields):
 	case aws.AnswerBucket(w, r, body):
-	case i.unreadable.Load() && !strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc"):
+	case text != nil && *text != "" && !strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc"):
 		w.Header().Set("Content-Type", "application/json")
-		_, _ = io.WriteString(w, "Idemstorm tests whether the service reads this answer") // the client may be gone
+		_, _ = io.WriteString(w, *text) // the client may be gone
 	default:
 		httpwire.Neutral(w, r)
 	}
 }
 
-// MakeUnreadable implements store.Inventor.
-func (s *Store) MakeUnreadable(on bool) { s.invented.unreadable.Store(on) }
+// Invent implements store.Inventor.
+func (s *Store) Invent(text string) { s.invented.text.Store(&text) }

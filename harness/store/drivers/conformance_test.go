@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -45,6 +46,9 @@ func conform(t *testing.T, d store.Driver) {
 	}
 	t.Run("a held step has no effect until it is released", b.aHeldStepHasNoEffectYet)
 	t.Run("a step that is cut before has no effect", b.aStepThatIsCutBeforeHasNoEffect)
+	if d.Data != nil || len(d.Faults) > 0 { // each database
+		t.Run("an error reaches the client, and has no effect", func(t *testing.T) { b.anErrorReachesTheClient(t, d.Faults) })
+	}
 	t.Run("a controller sees only its own path, until it is taken away", b.aControllerSeesOnlyItsPath)
 	t.Run("closing ends the paths", b.closingEndsThePaths)
 }
@@ -146,6 +150,18 @@ func (b *bed) aStepThatIsCutBeforeHasNoEffect(t *testing.T) {
 		t.Errorf("it ended so: %+v", o)
 	}
 	if giveUp(); receive(t, sent) == nil {
+		t.Error("the client was told of a success")
+	}
+	b.expectChanges(t, 0)
+}
+
+func (b *bed) anErrorReachesTheClient(t *testing.T, faults []store.Fault) {
+	at := slices.IndexFunc(faults, func(f store.Fault) bool { return f.Action.Verb == wire.Fail })
+	if at < 0 {
+		t.Fatal("the driver has no error among its faults")
+	}
+	b.control(t, func() wire.Action { return faults[at].Action })
+	if b.send(t.Context(), server) == nil {
 		t.Error("the client was told of a success")
 	}
 	b.expectChanges(t, 0)

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/process"
 	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/store"
 	otherstore "github.com/idemstorm/idemstorm/harness/store/other"
 	"github.com/idemstorm/idemstorm/harness/target/peer"
@@ -29,7 +30,13 @@ var Driver = store.Driver{
 	Server: func(string) install.Server { return packaged },
 	Start:  start,
 	Join:   func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
+
+	Steps: schedule.Other, Faults: store.Errors("MongoDB answers with the error", []string{refusedByAtlas}),
+	CanRaise: func(_ string, at schedule.Step) bool { return onDocuments.MatchString(at.SQL) },
 }
+
+// refusedByAtlas is the error for an exceeded quota. A proxy sends it, so it ends no transaction, and no client repeats the command.
+const refusedByAtlas = "8000"
 
 // Homebrew trusts a formula of a tap only if the command names it in full. That holds for dependencies too.
 const (

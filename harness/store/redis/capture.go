@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	goredis "github.com/redis/go-redis/v9"
 
@@ -33,9 +34,11 @@ type redisServer struct {
 	swaps     string   // the statistics of SWAPDB, which names no keys
 	databases map[int]map[string]redisValue
 	begun     bool
+	lastRead  time.Time // when the last read began, or the server; zero if keys may be older
 	unseen    func(what string)
 
 	streams     map[string]entryID // the last id of each, by row; nil if messages are not captured
+	produced    producers
 	monitor     *monitor
 	writes      writeLog // that the monitor has heard before this read
 	interrupted bool     // the monitor has lost its connection
@@ -43,7 +46,8 @@ type redisServer struct {
 
 type redisValue struct {
 	object   []byte // nil if there is no such key
-	expires  bool
+	expires  bool   // it does, or each field of it
+	deadline deadline
 	elements []string // of a list or a set
 }
 
@@ -52,14 +56,15 @@ func (s *Store) Capture(o capture.Options) (capture.Reader, error) {
 	client := goredis.NewClient(&goredis.Options{Addr: s.Addr(), Protocol: 2, ContextTimeoutEnabled: true, ReadTimeout: capture.LongPatience})
 	server := &redisServer{client: client, databases: map[int]map[string]redisValue{}, unseen: o.Unseen}
 	if !o.ReadOnly {
-		server.streams = map[string]entryID{}
+		server.streams, server.produced = map[string]entryID{}, producers{}
 	}
 	return server, nil
 }
 
 func (s *redisServer) Read(ctx context.Context) ([]effect.Change, error) {
+	began := time.Now()
 	changes, err := s.readWritten(ctx)
-	s.writes = nil
+	s.writes, s.lastRead = nil, began
 	if err != nil {
 		s.stopTracking()
 		return changes, fmt.Errorf("read Redis: %w", err)
@@ -122,6 +127,9 @@ func (s *redisServer) findDatabases(ctx context.Context) (swapped bool, err erro
 			s.databases[db] = map[string]redisValue{}
 		}
 	}
+	if !s.begun && !strings.Contains(commands.Val(), "cmdstat_restore:") {
+		s.lastRead = s.started(ctx)
+	}
 	s.noteInterruption(commands.Val())
 	_, swaps, _ := strings.Cut(commands.Val(), "cmdstat_swapdb:")
 	swaps, _, _ = strings.Cut(swaps, ",")
@@ -149,7 +157,15 @@ func (s *redisServer) allKeys(ctx context.Context, db int) ([]string, error) {
 
 // valuesScript returns the type, time to live, value and details of each key. In a script, the type cannot change
 // meanwhile. The value of a collection is its size. The details are its elements, or the last id of a stream.
+// The time to live is -3 for a hash in which each field has its own.
 const valuesScript = `redis.call('SELECT', ARGV[1])
+local function fieldsExpire(key, pairs)
+	for n = 1, #pairs, 2 do
+		local lives = redis.pcall('HPTTL', key, 'FIELDS', 1, pairs[n])
+		if lives.err or lives[1] == -1 then return false end
+	end
+	return true
+end
 local read, out = {string = 'GET', hash = 'HGETALL', set = 'SCARD', list = 'LLEN', stream = 'XLEN', none = 'EXISTS'}, {}
 for i, key in ipairs(KEYS) do
 	local kind = redis.call('TYPE', key).ok
@@ -165,7 +181,9 @@ for i, key in ipairs(KEYS) do
 	elseif kind == 'set' and value <= tonumber(ARGV[2]) then
 		details = redis.call('SMEMBERS', key)
 	end
-	out[4*i-3], out[4*i-2], out[4*i-1], out[4*i] = kind, redis.call('PTTL', key), value, details
+	local life = redis.call('PTTL', key)
+	if kind == 'hash' and life == -1 and fieldsExpire(key, value) then life = -3 end
+	out[4*i-3], out[4*i-2], out[4*i-1], out[4*i] = kind, life, value, details
 end
 return out`
 
@@ -180,6 +198,7 @@ func (s *redisServer) compare(ctx context.Context, to []effect.Change, db int, k
 		before, now, row := known[key], redisValue{}, redisRow(db, key)
 		if kind != "stream" {
 			delete(s.streams, row)
+			delete(s.produced, row)
 		} else if s.streams != nil { // its entries are messages
 			s.noteStream(row, details[0])
 			known[key] = redisValue{} // so that a flush reads it again
@@ -191,7 +210,8 @@ func (s *redisServer) compare(ctx context.Context, to []effect.Change, db int, k
 			if now.object, err = json.Marshal(redisColumns(kind, value)); err != nil {
 				return to, err
 			}
-			now.expires = life != int64(-1)
+			left, _ := life.(int64)
+			now.expires, now.deadline = left != -1, before.deadline.next(left, s.lastRead)
 			if kind == "list" || kind == "set" {
 				now.elements = details
 			}
@@ -203,6 +223,9 @@ func (s *redisServer) compare(ctx context.Context, to []effect.Change, db int, k
 				s.unseen(fmt.Sprintf("replaced elements in Redis lists and sets of more than %d", mostElements))
 			}
 			was, is = withElements(was, before.elements, now.elements), withElements(is, now.elements, before.elements)
+		}
+		if bytes.Equal(was, is) && now.deadline.prolongs(before.deadline) {
+			was, is = withMember(was, effect.KeyExpiry, before.deadline.String()), withMember(is, effect.KeyExpiry, now.deadline.String())
 		}
 		if s.begun && !bytes.Equal(was, is) {
 			to = append(to, effect.Change{
@@ -231,8 +254,12 @@ func withElements(object []byte, elements, others []string) []byte {
 		}
 		return set
 	}
-	only, _ := json.Marshal(string(bytes.Join(count(elements).Without(count(others)), []byte("\n"))))
-	return slices.Concat(object[:len(object)-1], []byte(`,"elements":`), only, []byte("}"))
+	return withMember(object, "elements", string(bytes.Join(count(elements).Without(count(others)), []byte("\n"))))
+}
+
+func withMember(object []byte, name, text string) []byte {
+	value, _ := json.Marshal(text) // any text can be written
+	return slices.Concat(object[:len(object)-1], []byte(`,"`+name+`":`), value, []byte("}"))
 }
 
 // ambiguous matches the keys of database 0 that would look like no key, or like one of another database.

@@ -1,7 +1,10 @@
 package redisstore
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,16 +33,17 @@ func (s *redisServer) readMessages(ctx context.Context) (changes []effect.Change
 			s.monitor.close()
 		}
 		var sent []command
+		var unread error
 		sent, s.writes = s.monitor.take()
 		for _, c := range sent {
 			if c.args[0] == "XADD" {
-				changes = s.appendEntry(changes, c)
+				changes, unread = s.appendEntry(changes, c, unread)
 			} else {
 				changes = append(changes, capture.Message("PUBLISH "+capture.Text(c.args[1]), "", capture.Text(c.args[2])))
 			}
 		}
 		if err == nil {
-			return changes, nil
+			return changes, unread
 		}
 		s.monitor, s.interrupted = nil, true
 	}
@@ -57,36 +61,48 @@ func (s *redisServer) noteInterruption(commandStats string) {
 }
 
 // appendEntry adds the entry of an XADD. The monitor shows no replies, so this decides as Redis does whether the entry
-// was added: some services choose the id, so that a repetition is refused.
-func (s *redisServer) appendEntry(changes []effect.Change, c command) []effect.Change {
-	stream := redisRow(c.db, c.args[1])
-	args, mustExist := withoutOptions(c.args[2:])
-	last, exists := s.streams[stream]
-	if len(args) < 3 || len(args)%2 == 0 || mustExist && !exists {
-		return changes
+// was added: some services choose the id, so that a repetition is refused. unread is the first command that it cannot read.
+func (s *redisServer) appendEntry(changes []effect.Change, c command, unread error) ([]effect.Change, error) {
+	stream, add := redisRow(c.db, c.args[1]), readXADD(c.args[2:])
+	if !isEntryID.MatchString(add.id) {
+		return changes, cmp.Or(unread, fmt.Errorf("the option %.40q of XADD is unknown, so the messages of %s cannot be counted", add.id, stream))
 	}
-	switch id, generated := parseEntryID(args[0]); {
-	case args[0] == "*":
+	last, exists := s.streams[stream]
+	if len(add.fields) == 0 || len(add.fields)%2 != 0 || add.mustExist && !exists || s.produced.repeats(stream, add, c.at) {
+		return changes, unread
+	}
+	switch id, generated := parseEntryID(add.id); {
+	case add.id == "*":
 		s.streams[stream] = entryID{max(c.at, last[0])}
 	case id.after(last):
 		s.streams[stream] = id
 	case generated && id[0] == last[0]:
 	default:
-		return changes
+		return changes, unread
 	}
 	fields := map[string]string{}
-	for pair := range slices.Chunk(args[1:], 2) {
+	for pair := range slices.Chunk(add.fields, 2) {
 		fields[capture.Text(pair[0])] = capture.Text(pair[1])
 	}
-	return append(changes, capture.Message("XADD "+stream, "", fields))
+	return append(changes, capture.Message("XADD "+stream, "", fields)), unread
 }
 
-// withoutOptions returns the id and the fields of an XADD.
-func withoutOptions(args []string) (rest []string, mustExist bool) {
-	for len(args) > 2 {
+var isEntryID = regexp.MustCompile(`^(\*|\d+(-(\d+|\*))?)$`)
+
+// xadd is what follows the key in such a command.
+type xadd struct {
+	id        string // or the first unknown option
+	fields    []string
+	mustExist bool
+
+	producer, message string // by which Redis drops a repeated entry; "" for none
+}
+
+func readXADD(args []string) (add xadd) {
+	for len(args) > 3 && add.id == "" {
 		switch strings.ToUpper(args[0]) {
 		case "NOMKSTREAM":
-			mustExist, args = true, args[1:]
+			add.mustExist, args = true, args[1:]
 		case "KEEPREF", "DELREF", "ACKED":
 			args = args[1:]
 		case "MAXLEN", "MINID", "LIMIT":
@@ -94,11 +110,19 @@ func withoutOptions(args []string) (rest []string, mustExist bool) {
 				args = args[1:]
 			}
 			args = args[2:]
+		case "IDMP":
+			add.producer, add.message, args = args[1], args[2], args[3:]
+		case "IDMPAUTO":
+			add.producer, args = args[1], args[2:]
 		default:
-			return args, mustExist
+			add.id = args[0]
 		}
 	}
-	return args, mustExist
+	add.id, add.fields = args[0], args[1:]
+	if add.producer != "" && add.message == "" {
+		add.message = strings.Join(add.fields, "\x00")
+	}
+	return add
 }
 
 // noteStream takes the last id of a stream that was written. Later entries may not have been read from the monitor yet,
@@ -107,6 +131,7 @@ func (s *redisServer) noteStream(stream, lastID string) {
 	id, _ := parseEntryID(lastID)
 	if last, known := s.streams[stream]; !s.begun || known && last.after(id) {
 		s.streams[stream] = id
+		s.produced.forgetAfter(stream, id[0])
 	} else if !known {
 		s.streams[stream] = entryID{}
 	}

@@ -21,7 +21,7 @@ import (
 // Front serves connections that a process has dialled to hosts of its own choice. It ends TLS with a certificate of
 // the test's authority, acts as any HTTP proxy that the process takes it for, and hands each call to a Proxy.
 type Front struct {
-	Route  func(host string) *Proxy // host is as HostName writes it
+	Route  func(host string, h http.Header) *Proxy // host is as HostName writes it
 	Ledger *Ledger
 
 	// Pass may answer a call to a host that nobody has described. It may be nil.
@@ -135,7 +135,7 @@ func (f Front) serveCall(w http.ResponseWriter, r *http.Request, conn *bufferedC
 		host = HostName(r.Host) // it takes us for a proxy, or has looked the name up in its own way
 	}
 	f.Ledger.noteRead(HostName(addr))
-	p := f.Route(host)
+	p := f.Route(host, r.Header)
 	server := &url.URL{Scheme: "http", Host: host}
 	if _, secure := conn.Conn.(*tls.Conn); secure || r.URL.Scheme == "https" {
 		server.Scheme = "https"

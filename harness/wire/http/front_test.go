@@ -35,7 +35,7 @@ func sealedClient(t *testing.T, ledger *Ledger) (transport *http.Transport, prox
 	transport.DialContext = func(_ context.Context, _, addr string) (net.Conn, error) {
 		serving.Go(func() {
 			if conn, err := listener.Accept(); err == nil {
-				Front{Route: func(string) *Proxy { return proxy }, Ledger: ledger}.Serve(t.Context(), conn, addr)
+				Front{Route: func(string, http.Header) *Proxy { return proxy }, Ledger: ledger}.Serve(t.Context(), conn, addr)
 			}
 		})
 		return net.Dial("tcp", listener.Addr().String())

@@ -347,3 +347,19 @@ func TestEncryptedCommandsAreFollowed(t *testing.T) {
 		t.Errorf("%v: %s", err, seen.text())
 	}
 }
+
+func TestCommandsBesideASubscriptionAreFollowed(t *testing.T) {
+	seen := &script{}
+	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", follow(t, startServer(t), seen).Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(time.Minute))
+	_, _ = io.WriteString(conn, "HELLO 3\r\nSUBSCRIBE a b\r\nINCR n\r\nPUBLISH a hi\r\nUNSUBSCRIBE\r\nECHO done\r\n")
+	for lines := bufio.NewScanner(conn); lines.Scan() && lines.Text() != "done"; {
+	}
+	if got := seen.text(); !strings.Contains(got, "(integer) 1\nPUBLISH") || !strings.HasSuffix(got, " done") {
+		t.Errorf("the controller has seen:\n%s", got)
+	}
+}

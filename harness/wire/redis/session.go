@@ -82,9 +82,13 @@ func (s *session) run(client *bufio.Reader) {
 }
 
 func (s *session) readClient(client *bufio.Reader) {
+	var protocol version
 	for {
 		list := readCommands(client)
 		last := list[len(list)-1]
+		for _, c := range list {
+			protocol.follow(c.args)
+		}
 		if last.err != nil {
 			s.gone()
 		}
@@ -93,30 +97,18 @@ func (s *session) readClient(client *bufio.Reader) {
 		case <-s.conn.Context().Done():
 			return
 		}
-		if last.err != nil || startsStream(last.args) { // the other goroutine reads on
+		if last.err != nil || protocol.startsStream(last.args) { // the other goroutine reads on
 			return
 		}
 	}
 }
 
-// startsStream tells the commands after which replies do not answer commands one by one.
-func startsStream(args []string) bool {
-	if len(args) == 0 {
-		return false
-	}
-	switch strings.ToUpper(args[0]) {
-	case "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE", "MONITOR", "SYNC", "PSYNC":
-		return true
-	case "CLIENT":
-		return len(args) > 1 && strings.EqualFold(args[1], "REPLY")
-	}
-	return false
-}
-
 // takeCommands passes a client's commands on in their order.
 func (s *session) takeCommands(client *bufio.Reader) {
+	var protocol version
 	for {
 		next, ok := s.nextCommand()
+		protocol.follow(next.args)
 		switch {
 		case !ok:
 			return
@@ -128,7 +120,7 @@ func (s *session) takeCommands(client *bufio.Reader) {
 				return
 			}
 			fallthrough
-		case startsStream(next.args):
+		case protocol.startsStream(next.args):
 			if !s.awaitIdle() {
 				return
 			}
@@ -187,7 +179,7 @@ func (s *session) take(next clientInput) bool {
 	case s.multi && name != "WATCH":
 		s.queued, controller = append(s.queued, next.args), nil
 	}
-	if s.unread.Load() { // nobody would see the reply
+	if s.unread.Load() || isSubscription(name) { // nobody would see the reply, or it is no step
 		controller = nil
 	}
 	if e.controller = controller; controller == nil {
@@ -305,7 +297,7 @@ func (s *session) readServer() {
 		if err == nil {
 			out, err = readReply(r, out, 0)
 		}
-		if err == nil && out[from] != '>' { // a push belongs to no command
+		if err == nil && (out[from] != '>' || s.isConfirmation(out[from:])) { // any other push belongs to no command
 			var over bool
 			if out, over = s.onReply(out, from); over {
 				return

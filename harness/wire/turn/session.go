@@ -28,6 +28,7 @@ type session struct {
 	current atomic.Pointer[exchange] // the request that has no answer yet; nil while it is the client's turn
 	deaf    atomic.Bool              // nothing goes to the client any more
 	unknown atomic.Bool              // the last request was in no protocol that Read knows
+	refused int                      // how many more bytes belong to a request that the proxy has answered
 }
 
 // chunk is what the client has sent, as one read returned it, or the end of its stream.
@@ -96,7 +97,7 @@ func (s *session) forwardRequests() {
 		case <-s.conn.Context().Done():
 			return
 		}
-		if len(next.data) > 0 {
+		if next.data = s.withoutRefused(next.data); len(next.data) > 0 {
 			if e := s.current.Load(); e != nil && startsCommand(next.data) { // the client does not wait for answers, but its commands take turns all the same
 				select {
 				case <-e.answered:
@@ -107,7 +108,7 @@ func (s *session) forwardRequests() {
 			if s.current.Load() == nil && !s.begin(next.data) {
 				return
 			}
-			if _, err := s.conn.Up.Write(next.data); err != nil {
+			if _, err := s.conn.Up.Write(s.withoutRefused(next.data)); err != nil {
 				return // readServer ends the connection
 			}
 			if e := s.current.Load(); e != nil && e.request.Quiet && s.current.CompareAndSwap(e, nil) {
@@ -120,6 +121,12 @@ func (s *session) forwardRequests() {
 			return
 		}
 	}
+}
+
+func (s *session) withoutRefused(data []byte) []byte {
+	n := min(s.refused, len(data))
+	s.refused -= n
+	return data[n:]
 }
 
 // begin asks the controller about a new request, and returns false when the connection has ended.
@@ -152,6 +159,14 @@ func (s *session) begin(data []byte) bool {
 		return false
 	case wire.CutAfter:
 		e.withhold = true
+	case wire.Fail:
+		if reply, unread := refusal(data, action.Code); reply != nil {
+			s.refused = len(data) + unread
+			s.proxy.Count.Injected.Add(1)
+			e.ended(wire.Injected, reply)
+			_, err := s.conn.Down.Write(reply)
+			return err == nil
+		}
 	}
 	s.current.Store(e)
 	return true

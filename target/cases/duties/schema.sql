@@ -36,3 +36,4 @@ INSERT INTO piles VALUES (1, 899990, 10);
 CREATE TABLE lockers (id int PRIMARY KEY, token text);
 INSERT INTO lockers SELECT generate_series(1, 12);
 CREATE TABLE parcels (grams int NOT NULL);
+CREATE TABLE open_fees (token text PRIMARY KEY, paid boolean NOT NULL DEFAULT false, at timestamptz NOT NULL DEFAULT now());

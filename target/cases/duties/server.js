@@ -34,6 +34,7 @@ const routes = {
   ...require('./desks'),
   ...require('./gifts'),
   ...require('./orders'),
+  ...require('./seen')(pool, queue),
 
   // It has no key, and each request is meant to open a thread.
   async '/threads'(db, { reader }) {

@@ -91,13 +91,13 @@ cases:
         with: {before-suite: "global.mock = { query() {} }"}
         exit: 5
         says: the recording saw no data
-      - name: the timers of the project's own code are watched or named
+      - name: the timers of the project's own code are fired
         append: {src/server.js: "setInterval(Date, 1000); setInterval(Date, 3600000)"}
         with: {before-suite: "", curl: "curl -X POST localhost/editions -H Idempotency-Key:1"}
         run: idemstorm test --downloads=false --out out --schema news.sql --curl "<curl>" -- node src/server.js
         exit: 0
-        says: the timer of 1h0m0s at src/server.js
-        then: [{run: cat out/test.json, exit: 0, says: '"timers"'}] # the stage for the timer of one second
+        says: the work of its timers
+        then: [{run: cat out/test.json, exit: 0, says: '"timers"'}]
 
   - name: desk
     copy: testdata/desk -> src

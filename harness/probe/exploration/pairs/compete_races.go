@@ -21,8 +21,14 @@ func (r *trialRunner) Race(ctx context.Context, t compete.Trial) (goOn bool, _ e
 		c.names = []string{c.names[0], "request 2 (another " + t.Vary.Name() + ")"}
 		c.limitKnown = true // from the race of two equal requests
 	}
+	if c := r.x.combination; t.Retried {
+		defer func(names []string) { c.names = names }(c.names)
+		c.names = []string{c.names[0], c.names[1] + retrying}
+	}
 	return r.judge(ctx, t, func() (schedule.Result, error) { return r.x.meet(ctx, r.search) })
 }
+
+const retrying = " (followed by a retry of the first)"
 
 // judge plays a race against new serial orders, and adds its result to the earlier results.
 func (r *trialRunner) judge(ctx context.Context, t compete.Trial, race func() (schedule.Result, error)) (goOn bool, err error) {
@@ -83,7 +89,7 @@ func (r *trialRunner) RaceFor(ctx context.Context, t compete.Trial, shows func(c
 
 // pair names the routes of the requests, whichever of them is being tested; "" unless they are two.
 func (c *requestGroup) pair() string {
-	if c.x.rivals == nil || c.isOneEndpoint() || c.names[1] == "another "+c.names[0] {
+	if c.x.rivals == nil || c.isOneEndpoint() || c.trial.Retried || c.names[1] == "another "+c.names[0] {
 		return ""
 	}
 	return result.JoinNames(c.names...)
@@ -94,7 +100,7 @@ const eventOrder = "event-order"
 
 // askAboutOrder asks about two webhooks that leave one row in different states when they are swapped.
 func (c *requestGroup) askAboutOrder() []result.Question {
-	if t := c.x.Bed.Target; !c.events || t.AnyOrder || slices.Contains(t.Untested, eventOrder) {
+	if t := c.x.Bed.Target; !c.events || c.trial.Retried || t.AnyOrder || slices.Contains(t.Untested, eventOrder) {
 		return nil
 	}
 	difference := serial.StateDependence(&c.orders, c.names)

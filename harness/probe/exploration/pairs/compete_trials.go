@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // This file plays the trials whose requests run in turn.
@@ -71,7 +72,7 @@ func (c *requestGroup) applyEdits(ctx context.Context) error {
 }
 
 func (r *trialRunner) Run(ctx context.Context, t compete.Trial) (compete.Result, error) {
-	return pastFirstExpiry(r.x.Bed.Logins, func() {}, func() (compete.Result, error) {
+	return testbed.PastFirstExpiry(r.x.Bed.Logins, func() {}, func() (compete.Result, error) {
 		return r.play(ctx, t, func(c *requestGroup) ([]serial.Answer, error) { return c.sendInTurn(ctx), nil })
 	})
 }

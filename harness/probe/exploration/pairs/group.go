@@ -1,8 +1,8 @@
 package pairs
 
 import (
-	"errors"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -21,6 +21,10 @@ import (
 
 // send sends a request of the current schedule.
 func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
+	return c.sendBy(ctx, c.x.Client(request), request)
+}
+
+func (c *requestGroup) sendBy(ctx context.Context, client *explore.Client, request int) explore.Play {
 	x, e, t := c.x, c.endpoints[request], c.of[request]
 	user := x.Bed.Accounts.Users[c.userOf(request)]
 	key := c.keys[request]
@@ -29,7 +33,6 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	}
 	r, headers := c.render(request, key)
 	t.Webhook.Sign(headers, []byte(r.Body), time.Now())
-	client := x.Client(request)
 	play := client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
 		Method: e.Method, Path: r.Path, Body: r.Body, Meaning: e.Name(), Sign: func(h http.Header, _ explore.Case) { maps.Copy(h, headers) },
 	}))
@@ -145,7 +148,11 @@ func (c *requestGroup) Scenario() explore.Scenario {
 	s := explore.Scenario{Name: fmt.Sprintf("%s: %s", c.x.Bed.Target.Name, strings.Join(c.names, " and ")), Fresh: c.fresh, Judge: c.judge}
 	for request, name := range c.names {
 		s.Actors = append(s.Actors, explore.Actor{Name: name, Class: c.class(request), Act: func(ctx context.Context, _ explore.Case) explore.Play {
-			return c.send(ctx, request)
+			play := c.send(ctx, request)
+			if request == 1 && c.trial.Retried {
+				c.sendBy(ctx, c.x.Client(request), 0)
+			}
+			return play
 		}})
 	}
 	return s
@@ -159,6 +166,9 @@ func (c *requestGroup) class(request int) string {
 	class := c.endpoints[request].Method + " " + r.Path + " " + string(r.Body)
 	if varied := c.variationOf(request); varied != (compete.Variation{}) {
 		class += " with another " + varied.Name()
+	}
+	if request == 1 && c.trial.Retried {
+		class += " and a retry"
 	}
 	return class
 }

@@ -273,8 +273,11 @@ func (c *requestGroup) playAlone(ctx context.Context, request int, between func(
 		return schedule.Outcome{}, nil
 	}
 	for other := range alone.Actors {
-		if other != request {
-			alone.Actors[other].Act = func(context.Context, explore.Case) explore.Play { return explore.Play{} }
+		alone.Actors[other].Act = func(ctx context.Context, _ explore.Case) explore.Play {
+			if other != request {
+				return explore.Play{}
+			}
+			return c.send(ctx, request)
 		}
 	}
 	run, err := c.x.System(alone).Begin(ctx)

@@ -17,18 +17,7 @@ const rivalRounds = 30
 
 // meet explores the prepared requests.
 func (x *Pairs) meet(ctx context.Context, o explore.Options) (schedule.Result, error) {
-	return pastFirstExpiry(x.Bed.Logins, x.combination.forgetOrders, func() (schedule.Result, error) { return x.meetOnce(ctx, o) })
-}
-
-// pastFirstExpiry repeats a trial during which a token has first expired, since the log-in has added to its changes.
-func pastFirstExpiry[T any](logins *testbed.Logins, forget func(), trial func() (T, error)) (T, error) {
-	before := logins.Renewed()
-	result, err := trial()
-	if err != nil || before || !logins.Renewed() {
-		return result, err
-	}
-	forget()
-	return trial()
+	return testbed.PastFirstExpiry(x.Bed.Logins, x.combination.forgetOrders, func() (schedule.Result, error) { return x.meetOnce(ctx, o) })
 }
 
 // meetOnce adds rounds for a store inside the service, whose races no order of the other steps shows.

@@ -12,13 +12,16 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // SearchWithinLimit searches once more if a rate limit has spoilt schedules before it was known. Requests wait for it then.
 func (x *Searcher) SearchWithinLimit(ctx context.Context, s explore.Scenario, o explore.Options) (schedule.Result, error) {
 	for again := false; ; again = true {
 		knew, before, _ := x.Limit.State()
-		r, err := explore.Search(ctx, x.System(s), o)
+		r, err := testbed.PastFirstExpiry(x.Bed.Logins, func() { x.compared = 0 }, func() (schedule.Result, error) {
+			return explore.Search(ctx, x.System(s), o)
+		})
 		if !x.Opts.OneProcess && slices.ContainsFunc(r.Unseen, isLimited) { // no lock of another process is so quick
 			x.Limit.Confirm()
 		}

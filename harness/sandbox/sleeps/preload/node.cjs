@@ -1,7 +1,8 @@
 // Idemstorm loads this file into each Node process of a test. It logs the long sleeps and timers of the project's own
-// code, and shortens those that the file "short" lists. No clock moves.
+// code, shortens those that the file "short" lists, and fires those that a new line of "fire" lists. No clock moves.
 'use strict'
-const { appendFileSync, readFileSync } = require('fs')
+const { appendFileSync, existsSync, readFileSync, watch } = require('fs')
+const { AsyncResource } = require('async_hooks')
 const { findSourceMap } = require('module')
 const path = require('path')
 const { fileURLToPath } = require('url')
@@ -67,7 +68,30 @@ const SLEEP = ['begin', 'end']
 const TIMER = ['set', 'fire']
 const INTERVAL = ['every']
 
-// begin returns nothing for a timer that is to be left alone.
+const running = new Set() // what begin has returned
+const orders = path.join(__dirname, 'fire')
+let obeyed // how much of that file has been read
+
+function obey() {
+  const text = readFileSync(orders, 'utf8')
+  const end = text.lastIndexOf('\n') + 1
+  const sites = text.slice(obeyed, end).split(/[\t\n]/)
+  obeyed = end
+  for (const entry of [...running].filter(({ site }) => sites.includes(site)).sort((a, b) => a.due - b.due)) {
+    log('hurried', entry.lasts, entry.site)
+    entry.fire()
+  }
+}
+
+function listen() {
+  if (obeyed !== undefined) return
+  obeyed = readFileSync(orders, 'utf8').length
+  try {
+    watch(orders, { persistent: false }, () => existsSync(orders) && obey()).on('error', () => {})
+  } catch (_) {} // the test then misses the confirmation
+}
+
+// begin returns nothing for a timer that is to be left alone. Its caller adds the function fire.
 function begin(called, ms, kindOf) {
   try {
     const frames = ms >= LEAST_MS && callersOf(called)
@@ -75,13 +99,12 @@ function begin(called, ms, kindOf) {
     if (!site) return undefined
     const short = readFileSync(path.join(__dirname, 'short'), 'utf8').split('\n').includes(site)
     const [first, last] = kindOf(frames)
+    listen()
     log(first, ms, site)
-    let runs = true
-    const finish = (event) => () => {
-      if (runs) log(event, ms, site)
-      runs = false
-    }
-    return { ms: short ? ms / FASTER_BY : ms, end: finish(last), clear: finish('clear') }
+    const finish = (event) => () => running.delete(entry) && log(event, ms, site)
+    const entry = { site, lasts: ms, due: now() + ms, ms: short ? ms / FASTER_BY : ms, end: finish(last), clear: finish('clear') }
+    running.add(entry)
+    return entry
   } catch (_) {
     return undefined
   }
@@ -94,37 +117,82 @@ function replace(name, wrap) {
   Reflect.set(require('timers'), name, global[name]) // other runtimes may freeze it
 }
 
-const logged = new WeakMap() // what begin has returned, by its timer
+const { setImmediate: soon, clearTimeout: cancel } = global
 
+// remember lets a timer be found by itself and by its number, and logs the other ways to end it.
 function remember(timer, entry) {
-  if (entry && typeof timer === 'object') logged.set(timer, entry)
+  entry.timer = timer
+  for (const name of typeof timer === 'object' ? ['close', Symbol.dispose] : []) {
+    const real = timer[name]
+    const value = function () {
+      entry.clear()
+      return real.call(this)
+    }
+    if (real) Object.defineProperty(timer, name, { value, configurable: true, writable: true })
+  }
+  if (typeof timer === 'object') logged.set(timer, entry)
   return timer
 }
 
+const logged = new WeakMap() // what begin has returned, by its timer
+
+function entryOf(timer) {
+  if (typeof timer === 'object' || timer === undefined) return logged.get(timer)
+  return [...running].find((entry) => entry.timer && +entry.timer === +timer)
+}
+
+// A sleep resolves a promise. One that Promise.withResolvers has made shows only in the function that it is given.
+const resolvers = new WeakSet()
+if (Promise.withResolvers) {
+  const real = Promise.withResolvers
+  Promise.withResolvers = function withResolvers() {
+    const made = real.call(this)
+    resolvers.add(made.resolve)
+    return made
+  }
+}
+
 replace('setTimeout', (real) => function setTimeout(callback, ms, ...args) {
-  const sleep = typeof callback === 'function' && begin(setTimeout, ms, (frames) => (frames[1] && makesPromise(frames[1]) ? SLEEP : TIMER))
+  const kindOf = (frames) => (resolvers.has(callback) || (frames[1] && makesPromise(frames[1])) ? SLEEP : TIMER)
+  const sleep = typeof callback === 'function' && begin(setTimeout, ms, kindOf)
   if (!sleep) return real.apply(this, arguments)
-  return remember(real(function () {
+  function end() {
     sleep.end()
     return callback.apply(this, args)
-  }, sleep.ms), sleep)
+  }
+  sleep.fire = AsyncResource.bind(() => {
+    cancel(sleep.timer)
+    soon(() => running.has(sleep) && end.call(sleep.timer))
+  })
+  return remember(real(end, sleep.ms), sleep)
 })
 
-replace('setInterval', (real) => function setInterval(_, ms) {
-  return remember(real.apply(this, arguments), begin(setInterval, ms, () => INTERVAL))
+replace('setInterval', (real) => function setInterval(callback, ms, ...args) {
+  const timer = real.apply(this, arguments)
+  const ticks = begin(setInterval, ms, () => INTERVAL)
+  if (!ticks) return timer
+  ticks.fire = AsyncResource.bind(() => {
+    timer.refresh()
+    soon(() => running.has(ticks) && callback.apply(timer, args))
+  })
+  return remember(timer, ticks)
 })
 
 for (const name of ['clearTimeout', 'clearInterval']) {
   replace(name, (real) => function (timer) {
-    if (logged.has(timer)) logged.get(timer).clear()
+    const entry = entryOf(timer)
+    if (entry) entry.clear()
     return real.apply(this, arguments)
   })
 }
 
-const loggingWait = (real) => function wait(ms, ...args) {
+// fired is the promise of a value that comes when the test fires a timer.
+const fired = (entry, value) => new Promise((resolve) => { entry.fire = () => resolve(value) })
+
+const loggingWait = (real, hasValue) => function wait(ms, ...args) {
   const sleep = begin(wait, ms, () => SLEEP)
   if (!sleep) return real.call(this, ms, ...args)
-  return real.call(this, sleep.ms, ...args).then((value) => {
+  return Promise.race([real.call(this, sleep.ms, ...args), fired(sleep, hasValue ? args[0] : undefined)]).then((value) => {
     sleep.end()
     return value
   }, (error) => {
@@ -133,16 +201,51 @@ const loggingWait = (real) => function wait(ms, ...args) {
   })
 }
 
+async function* withFired(ticks, entry, value) {
+  const early = { value }
+  try {
+    for (let next = ticks.next(); ;) {
+      const tick = await Promise.race([next, fired(entry, early)])
+      if (tick.done) return
+      if (tick !== early) next = ticks.next()
+      next.catch(() => {}) // the next race reports it
+      yield tick.value
+    }
+  } finally {
+    entry.clear()
+    ticks.return().catch(() => {})
+  }
+}
+
 try {
   const timers = require('timers/promises')
   const ticks = timers.setInterval
-  timers.setTimeout = loggingWait(timers.setTimeout)
+  timers.setTimeout = loggingWait(timers.setTimeout, true)
   timers.setInterval = function setInterval(ms, ...args) {
-    begin(setInterval, ms, () => INTERVAL)
-    return ticks(ms, ...args)
+    const entry = begin(setInterval, ms, () => INTERVAL)
+    if (!entry) return ticks(ms, ...args)
+    entry.fire = () => {} // until its loop begins
+    return withFired(ticks(ms, ...args), entry, args[0])
   }
   timers.scheduler.wait = loggingWait(timers.scheduler.wait)
 } catch (_) {} // Node 14 lacks that module, and other runtimes may freeze it
+
+// The test sends this text as an invented answer, to learn which members the service looks for.
+const WATCHED = '{ \t \t}'
+const { parse } = JSON
+const noting = (look) => (object, name) => {
+  if (typeof name === 'string' && !(name in object) && name !== 'then' && name !== 'toJSON') log('member', 0, name)
+  return look(object, name)
+}
+JSON.parse = function (text) {
+  if (text !== WATCHED) return parse.apply(this, arguments)
+  log('parsed', 0, process.pid)
+  const ownKeys = (object) => {
+    log('member', 0, '*')
+    return Reflect.ownKeys(object)
+  }
+  return new Proxy({}, { get: noting(Reflect.get), has: noting(Reflect.has), ownKeys })
+}
 
 // A program may write NODE_OPTIONS anew for its children. Next.js keeps only the last --require, and a script of npm
 // may begin with an assignment.

@@ -1,7 +1,7 @@
 """Idemstorm loads this file into each Python process of a test.
 
-It logs the long sleeps and timers of the project's own code, and shortens those that the file "short" lists.
-No clock moves.
+It logs the long sleeps and timers of the project's own code, shortens those that the file "short" lists, and fires
+those that a new line of "fire" lists. No clock moves.
 """
 
 import functools
@@ -10,8 +10,16 @@ import sys
 import time
 from types import FunctionType, MethodType
 
+TYPE_CHECKING = False  # the module typing would slow each start
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from types import ModuleType
+    from typing import Any
+
 LEAST_SECONDS = 0.5
 FASTER_BY = 250
+LOOK_EVERY = 0.25
+LEAST_FIRED = 1.5
 HERE = os.path.dirname(os.path.abspath(__file__))
 FOLDER = os.path.dirname(HERE)
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
@@ -45,9 +53,14 @@ def site_of_job(frame):
     return ""
 
 
+began = {}  # by site: how long the file "fire" was before the test could learn of its last timer
+
+
 def log(event, seconds, site):
     if not site:
         return
+    if event in ("begin", "set", "every"):
+        began[site] = len(read_orders())
     try:
         with open(os.path.join(FOLDER, "log"), "a", encoding="utf-8") as file:
             file.write("%s\t%d\t%d\t%s\n" % (event, time.time() * 1000, seconds * 1000, site))
@@ -74,6 +87,33 @@ def begin(seconds, event="begin"):
     return seconds / FASTER_BY if short else seconds, site
 
 
+def read_orders() -> str:
+    try:
+        with open(os.path.join(FOLDER, "fire"), encoding="utf-8") as file:
+            return file.read()
+    except Exception:  # the test then misses the confirmation
+        return ""
+
+
+class Hurry:
+    """Cuts a long wait into parts, and ends it when the test fires its site."""
+
+    def __init__(self, seconds: float, site: str) -> None:
+        self.seconds, self.site = seconds, site
+
+    def __iter__(self) -> "Iterator[float]":
+        if not self.site or self.seconds < LEAST_FIRED:
+            return iter([self.seconds])
+        return self.parts(time.monotonic() + self.seconds, began[self.site])
+
+    def parts(self, end: float, obeyed: int) -> "Iterator[float]":
+        while (left := end - time.monotonic()) > 0:
+            yield min(left, LOOK_EVERY)
+            if self.site in read_orders()[obeyed:].replace("\n", "\t").split("\t"):
+                log("hurried", self.seconds, self.site)
+                return
+
+
 class LibraryPause:
     """Logs the sleep of a library between two runs of a job as a timer. It is never shortened."""
 
@@ -86,6 +126,7 @@ class LibraryPause:
 
     def __enter__(self):
         log("every", self.seconds, self.site)
+        return self.site
 
     def __exit__(self, *_):
         log("clear", self.seconds, self.site)
@@ -99,8 +140,9 @@ class Sleep:
 
     def __call__(self, seconds):
         lasts, site = begin(seconds)
-        with LibraryPause(seconds):
-            self.__wrapped__(lasts)
+        with LibraryPause(seconds) as job:
+            for part in Hurry(lasts, site or job):
+                self.__wrapped__(part)
         log("end", seconds, site)
 
     def __reduce__(self):
@@ -114,8 +156,9 @@ def wrap_asyncio(asyncio):
     async def sleep(delay, *args, **named):
         lasts, site = begin(delay)
         try:
-            with LibraryPause(delay):
-                result = await real(lasts, *args, **named)
+            with LibraryPause(delay) as job:
+                for part in Hurry(lasts, site or job):
+                    result = await real(part, *args, **named)
         except asyncio.CancelledError:
             log("clear", delay, site)
             raise
@@ -158,7 +201,22 @@ def wrap_call_later(asyncio):
 
     def call_later(self, delay, callback, *args, **named):
         lasts, site = begin(delay, "set")
-        return real(self, lasts, Callback(callback, delay, site) if site else callback, *args, **named)
+        if not site:
+            return real(self, delay, callback, *args, **named)
+        logged = Callback(callback, delay, site)
+        handle, parts = real(self, lasts, logged, *args, **named), iter(Hurry(lasts, site))
+
+        def look() -> None:
+            if logged.site and (part := next(parts, None)) is not None:
+                real(self, part, look)
+            elif logged.site:
+                logged.finish("fire")
+                handle.cancel()
+                self.call_soon(callback, *args, **named)
+
+        if lasts >= LEAST_FIRED:
+            look()
+        return handle
 
     asyncio.BaseEventLoop.call_later = call_later
     wrap_cancel(asyncio.TimerHandle, "_callback")
@@ -171,13 +229,14 @@ def wrap_threading(threading):
         lasts, site = begin(self.interval, "set")
         if site:
             self.function = Callback(self.function, self.interval, site)
-            self.interval = lasts
+            self.interval, parts = lasts, iter(Hurry(lasts, site))
+            self.finished.wait = lambda _: any(real_wait(self.finished, part) for part in parts)
         return super(timer_class, self).start()
 
     def wait(self, timeout=None):  # as in: while not stopped.wait(30)
         lasts, site = begin(timeout, "set")
-        with LibraryPause(timeout):
-            is_set = real_wait(self, lasts)
+        with LibraryPause(timeout) as job:
+            is_set = any(real_wait(self, part) for part in Hurry(lasts, site or job))
         log("clear" if is_set else "fire", timeout, site)
         return is_set
 
@@ -186,7 +245,36 @@ def wrap_threading(threading):
     wrap_cancel(timer_class, "function")
 
 
-WRAPPERS = {"asyncio": wrap_asyncio, "threading": wrap_threading}
+class Watched(dict):
+    """Is an invented answer, and logs the members that the service looks for."""
+
+    def __missing__(self, name: object) -> None:
+        log("member", 0, str(name))
+        raise KeyError(name)
+
+    def __contains__(self, name: object) -> bool:
+        log("member", 0, str(name))
+        return super().__contains__(name)
+
+    def __len__(self) -> int:
+        log("member", 0, "*")
+        return super().__len__()
+
+    def get(self, name: object, default: object = None) -> object:
+        log("member", 0, str(name))
+        return super().get(name, default)
+
+
+def wrap_json(json: "ModuleType") -> None:
+    real = json.JSONDecoder.decode
+
+    def decode(self: object, text: str, *args: "Any", **named: "Any") -> object:
+        return Watched() if text == "{ \t \t}" else real(self, text, *args, **named)
+
+    json.JSONDecoder.decode = decode
+
+
+WRAPPERS = {"asyncio": wrap_asyncio, "json": wrap_json, "threading": wrap_threading}
 
 
 class Finder:

@@ -217,6 +217,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
 			f.Rival = s.Actors[1]
 		}
+		if len(s.Actors) == 2 && strings.HasSuffix(s.Actors[1], schedule.AndRetry) {
+			f.Rival, f.Cause, f.Usual = s.Actors[1], latestKeyOnly, true
+		}
 		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
 		hasSQL := slices.ContainsFunc(s.Steps, func(t schedule.Taken) bool { return t.Step.Store.Traits().SQL })
 		if f.Cause == "" && !hasSQL && f.Checks[0] == "serializable" {

@@ -460,6 +460,8 @@ const (
 	jobPaysAgain      = "The queue delivered a job again. Its row was saved only once, but the amount changed each time. Change the amount in the transaction that inserts the row, and only if the row is new."
 )
 
+const latestKeyOnly = "The service remembers only the latest key or id of a row, so the next request makes it forget. Save each one in a row of its own, under a unique index."
+
 const keyWithoutUser = "The service forwards its client's key unchanged. Make the user a part of the key for the other service."
 
 const lostUpdate = "A request reads a row, another one changes it, and the first decides by the old value. Check and change the row in one UPDATE, lock it first with SELECT … FOR UPDATE, " +

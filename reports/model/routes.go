@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports/wording"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 )
 
 // Routes is a test of several routes as all formats show it. Its Test has no rows and no findings.
@@ -97,6 +98,9 @@ func (f Finding) InShort() string {
 	}
 	if f.ofTimer || f.Stages[0] == "timers" {
 		return harm
+	}
+	if between, isRetried := strings.CutSuffix(f.Rival, schedule.AndRetry); isRetried {
+		return "a retry after " + between + ": " + harm
 	}
 	if f.Rival != "" {
 		return "at once with " + f.Rival + ": " + harm

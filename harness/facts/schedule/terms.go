@@ -60,3 +60,6 @@ func tolerated(findings []result.Finding) string {
 	}
 	return ". The target file accepts that: " + findings[0].Accepted
 }
+
+// AndRetry ends the name of an actor that sends its own request, and then that of the first actor again.
+const AndRetry = " and a retry"

@@ -46,7 +46,7 @@ func conform(t *testing.T, d store.Driver) {
 	}
 	t.Run("a held step has no effect until it is released", b.aHeldStepHasNoEffectYet)
 	t.Run("a step that is cut before has no effect", b.aStepThatIsCutBeforeHasNoEffect)
-	if d.Data != nil || len(d.Faults) > 0 { // each database
+	if d.Data.Export != nil || len(d.Faults) > 0 { // each database
 		t.Run("an error reaches the client, and has no effect", func(t *testing.T) { b.anErrorReachesTheClient(t, d.Faults) })
 	}
 	t.Run("a controller sees only its own path, until it is taken away", b.aControllerSeesOnlyItsPath)

@@ -135,15 +135,15 @@ cases:
     says: a later request replaces their row
 
   - name: what the test has seen
-    with: {curl: "curl localhost:3000<path> -H Idempotency-Key:1 --json {}"}
+    with: {curl: "curl localhost:3000<route> -H Idempotency-Key:1 --json {}"}
     cases:
       - name: an hourly timer is fired in both processes, with old rows
         env: {BROKEN: "1", SWEEPS: "1"}
-        with: {path: /open-fees}
+        with: {route: /open-fees}
         write:
           idemstorm.yaml: |
             <library>
-            request: {path: <path>, body: {}}
+            request: {path: <route>, body: {}}
             once: [parcels]
         run: idemstorm test
         exit: 1
@@ -151,11 +151,11 @@ cases:
       - name: such a timer that claims its rows passes
         sets: rules
         env: {BROKEN: "", SWEEPS: "1"}
-        with: {path: /open-fees}
+        with: {route: /open-fees}
         write:
           idemstorm.yaml: |
             <library>
-            request: {path: <path>, body: {}}
+            request: {path: <route>, body: {}}
             once: [parcels]
         run: idemstorm test
         exit: 0
@@ -163,11 +163,11 @@ cases:
       - name: the timer of a duplicate is fired in its window
         sets: rules
         env: {BROKEN: "1"}
-        with: {path: /put-aside}
+        with: {route: /put-aside}
         write:
           idemstorm.yaml: |
             <library>
-            request: {path: <path>, body: {}}
+            request: {path: <route>, body: {}}
             once: [parcels]
         run: idemstorm test
         exit: 1
@@ -175,42 +175,42 @@ cases:
       - name: one that does nothing passes
         sets: rules
         env: {BROKEN: ""}
-        with: {path: /put-aside}
+        with: {route: /put-aside}
         exit: 0
         says: Passed
       - name: a retry comes after another request
         sets: rules
         env: {BROKEN: "1"}
-        with: {path: /returns}
+        with: {route: /returns}
         exit: 1
         says: shelves.books
       - name: a guard that knows each key passes
         sets: rules
         env: {BROKEN: ""}
-        with: {path: /returns}
+        with: {route: /returns}
         exit: 0
         says: Passed
       - name: an added time to live is a change
         sets: rules
         env: {BROKEN: "1", REDIS_URL: "redis://127.0.0.1:14777"}
-        with: {path: /cards}
+        with: {route: /cards}
         exit: 5
         says: key_expires_at
       - name: a member of an invented answer is asked for
         env: {BROKEN: "1"}
-        with: {path: /checked-passes}
+        with: {route: /checked-passes}
         exit: 5
         says: "{trusted: VALUE}"
       - name: an answer that is only parsed is not
         sets: rules
         env: {BROKEN: ""}
-        with: {path: /checked-passes}
+        with: {route: /checked-passes}
         exit: 0
         says: Passed
       - name: Stripe is known by its requests
         sets: rules
         env: {BROKEN: "1"}
-        with: {path: /local-fees}
+        with: {route: /local-fees}
         exit: 1
         says: POST /v1/charges at api.stripe.com
 

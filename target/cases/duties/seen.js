@@ -23,8 +23,8 @@ module.exports = (pool, queue) => {
     async '/returns'(db, body, key) {
       await db.query('BEGIN');
       await db.query('SELECT FROM shelves FOR UPDATE');
-      const latest = await db.query('UPDATE loans SET intent = $1 WHERE intent IS DISTINCT FROM $1', [key]);
-      if (BROKEN ? latest.rowCount : await isNew(db, key)) await db.query('UPDATE shelves SET books = books + 3');
+      const isLatest = async () => !(await db.query('UPDATE loans SET intent = $1 WHERE intent IS DISTINCT FROM $1', [key])).rowCount;
+      if (BROKEN ? !await isLatest() : await isNew(db, key)) await db.query('UPDATE shelves SET books = books + 3');
       await db.query('COMMIT');
       return {};
     },

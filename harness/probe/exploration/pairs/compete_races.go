@@ -23,12 +23,10 @@ func (r *trialRunner) Race(ctx context.Context, t compete.Trial) (goOn bool, _ e
 	}
 	if c := r.x.combination; t.Retried {
 		defer func(names []string) { c.names = names }(c.names)
-		c.names = []string{c.names[0], c.names[1] + retrying}
+		c.names = []string{c.names[0], c.names[1] + schedule.AndRetry}
 	}
 	return r.judge(ctx, t, func() (schedule.Result, error) { return r.x.meet(ctx, r.search) })
 }
-
-const retrying = " (followed by a retry of the first)"
 
 // judge plays a race against new serial orders, and adds its result to the earlier results.
 func (r *trialRunner) judge(ctx context.Context, t compete.Trial, race func() (schedule.Result, error)) (goOn bool, err error) {

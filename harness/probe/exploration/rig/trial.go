@@ -21,7 +21,7 @@ func (x *Rig) prepareCase(c *explore.Case) func(context.Context) error {
 		user := x.Bed.Accounts.Users[0]
 		*c = explore.Case{Began: time.Now(), Key: x.Bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
 		_, _, err := x.Limit.State()
-		if err == nil && len(x.Bed.Target.Setup) > 0 {
+		if err == nil {
 			err = x.Bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil)
 		}
 		if err == nil && x.Judge != nil {

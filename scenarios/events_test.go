@@ -12,7 +12,7 @@ func TestFaultsFollowTheirPhaseUnlessTimeIsTheSubject(t *testing.T) {
 		"errors":             "failing",
 		"lock-expires":       "race race",
 		"crash":              "before before lost-answers killed",
-		"outage":             "without without traffic traffic interrupted 2.8s",
+		"outage":             "without without traffic traffic traffic interrupted 3.6s",
 		"redis-outage":       "without without traffic traffic traffic 4s",
 		"stores-outage":      "without without traffic traffic 4s",
 		"provider-times-out": "4s",

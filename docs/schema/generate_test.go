@@ -17,6 +17,7 @@ type object = map[string]any
 // generator makes one schema from a Go type. JSON files are ours: every field that is not omitted when empty is required. YAML files are
 // written by people: only what rules name is required.
 type generator struct {
+	top    reflect.Type // of the file
 	source source
 	yaml   bool
 	defs   object
@@ -82,7 +83,9 @@ func (g *generator) text(t reflect.Type) object {
 
 func (g *generator) reference(t reflect.Type) object {
 	name := typeName(t)
-	if _, known := g.defs[name]; !known {
+	if _, known := g.defs[name]; known && t == g.top {
+		return object{"$ref": "#"}
+	} else if !known {
 		g.defs[name] = nil // a type may hold itself
 		g.defs[name] = g.structure(t)
 	}
@@ -173,7 +176,7 @@ func withShortForms(f reflect.StructField, usual object) object {
 
 // root puts a type's schema at the top of a file.
 func (g *generator) root(name, title string, t reflect.Type) object {
-	g.defs = object{}
+	g.defs, g.top = object{}, t
 	g.reference(t)
 	top := g.defs[typeName(t)].(object)
 	out := object{"$schema": "https://json-schema.org/draft/2020-12/schema", "$id": Base + name, "title": title}

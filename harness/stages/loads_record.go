@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
@@ -212,6 +213,9 @@ func (r *loadRoute) findWay(ctx context.Context, s *pool.Session) string {
 		e, found := s.Client.Target.Endpoint(r.nameOfWay(n))
 		if !found || e.Name() != r.nameOfWay(n) { // it has another key
 			continue
+		}
+		if len(renew.Taken(r.kept.Changes, float64(newKeys*len(r.ways)))) > 0 {
+			(&renew.Filler{Ops: s.Operations, Client: s.Client, Executions: 1000}).FillFirst(ctx, e)
 		}
 		why, saved := "", map[string]string(nil)
 		for turn := 0; turn < newKeys && why == ""; turn++ {

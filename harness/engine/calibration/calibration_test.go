@@ -19,7 +19,7 @@ func TestNoFieldIsLostWhenCalibrationsAreJoined(t *testing.T) {
 		Explored: &Explored{}, OrderedAll: true, InProgress: []string{"b"}, LastingRefusals: []string{"c"},
 		Takeover: time.Second, ClaimsAge: true, KeepsWaiting: true, Recovered: time.Second, StruckAll: true, LosesSetup: true,
 		Proved: []string{"d"}, Struck: []string{"e"}, StruckWork: []Sender{{}}, LeftOpen: true, WaitedInVain: true, ClaimLasts: time.Second,
-		RepeatsError: true, HasLimit: true, Idle: &jobs.Idle{}, WatchedVisitors: true, OtherClients: "f",
+		FailsOpen: true, RepeatsError: true, HasLimit: true, Idle: &jobs.Idle{}, WatchedVisitors: true, OtherClients: "f",
 	}
 	for field, value := range reflect.ValueOf(full).Fields() {
 		if value.IsZero() {

@@ -30,22 +30,57 @@ func (f *Filler) Fill(ctx context.Context, e *target.Endpoint, controls [][]effe
 		controls = [][]effect.Change{f.execute(ctx, e, users[0]), f.execute(ctx, e, users[0])}
 	}
 	places := ScarceFor(f.Executions, controls...)
-	if f.Scarce = schedule.AddNew(f.Scarce, places...); len(places) == 0 {
+	if f.mayRaise(places) {
+		for _, user := range users {
+			f.raise(ctx, places, f.execute(ctx, e, user))
+		}
+	}
+}
+
+// FillFirst is Fill before any other request, for a stock that would not even last for the controls.
+func (f *Filler) FillFirst(ctx context.Context, e *target.Endpoint) {
+	const beforeTraffic = 100 // executions, at most
+	users := f.Client.Bed.Accounts.Users
+	last := f.execute(ctx, e, users[0])
+	if len(Taken(last, beforeTraffic)) == 0 {
 		return
 	}
-	if len(t.AlwaysQueries()) > 0 || t.HasRunningStore() || t.Running() {
-		f.MayRunOut = true
-		return
-	}
-	for _, user := range users {
-		for _, s := range Taken(f.execute(ctx, e, user), f.Executions) {
-			switch {
-			case !slices.Contains(places, s.Place.String()):
-			case s.Change.Store.HoldsKeys() || f.Ops.Observer().Edit(ctx, s.Filled(f.Executions)) != nil:
-				f.MayRunOut = true
-			default:
-				f.Filled = schedule.AddNew(f.Filled, s.Place.String())
+	second := f.execute(ctx, e, users[0])
+	places := ScarceFor(beforeTraffic, last, second)
+	if len(Taken(second, beforeTraffic)) > 0 {
+		last = second
+	} else if len(f.Client.Target.StepsOf(e.Sender("", users[0].ID), target.SetupForKey)) == 0 { // the first has taken all
+		for _, s := range Taken(last, 1) {
+			if s.step > 1 { // a 1 may be a flag
+				places = append(places, s.Place.String())
 			}
+		}
+	}
+	if f.mayRaise(places) {
+		f.raise(ctx, places, last)
+		for _, user := range users[1:] {
+			f.raise(ctx, places, f.execute(ctx, e, user))
+		}
+	}
+}
+
+// mayRaise notes some scarce places.
+func (f *Filler) mayRaise(places []string) bool {
+	t := f.Client.Target
+	isOurs := len(t.AlwaysQueries()) == 0 && !t.HasRunningStore() && !t.Running()
+	f.Scarce, f.MayRunOut = schedule.AddNew(f.Scarce, places...), f.MayRunOut || len(places) > 0 && !isOurs
+	return len(places) > 0 && isOurs
+}
+
+// raise fills the rows from which an execution has taken at some places.
+func (f *Filler) raise(ctx context.Context, places []string, changes []effect.Change) {
+	for _, s := range Taken(changes, f.Executions) {
+		switch {
+		case !slices.Contains(places, s.Place.String()):
+		case s.Change.Store.HoldsKeys() || f.Ops.Observer().Edit(ctx, s.Filled(f.Executions)) != nil:
+			f.MayRunOut = true
+		default:
+			f.Filled = schedule.AddNew(f.Filled, s.Place.String())
 		}
 	}
 }

@@ -24,7 +24,7 @@ func KeyStoreOf(f Facts) (ks KeyStore) {
 		first := slices.IndexFunc(w.Changes, holdsKey)
 		switch {
 		case w.Kind != Fresh || w.Key == "" || first < 0:
-		case slices.ContainsFunc(w.Changes, func(c Change) bool { return c.Store == Redis && holdsKey(c) }):
+		case slices.ContainsFunc(w.Changes, func(c Change) bool { return c.Store.HoldsKeys() && holdsKey(c) }):
 			return KeyStore{Store: Redis}
 		case !slices.Contains(ks.Tables, w.Changes[first].Table):
 			ks.Store, ks.Tables = w.Changes[first].Store, append(ks.Tables, w.Changes[first].Table)
@@ -38,9 +38,9 @@ func (c Change) Holds(key string) bool {
 	return c.Store.holdsRows() && (strings.Contains(c.Row, key) || bytes.Contains(c.New, []byte(key)) || bytes.Contains(c.Old, []byte(key)))
 }
 
-// Statements is a regular expression for the SQL that uses the key store; "" if that has no SQL server.
+// Statements is a regular expression for the SQL that uses the key store; "" if that has no tables.
 func (ks KeyStore) Statements() string {
-	if ks.Store != Postgres && ks.Store != MySQL {
+	if len(ks.Tables) == 0 {
 		return ""
 	}
 	var names []string

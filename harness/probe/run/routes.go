@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 )
@@ -59,7 +60,7 @@ func (r *run) aimAtKeys(context.Context) error {
 	if !slices.ContainsFunc(r.Scenario.Faults, isOpen) {
 		return nil
 	}
-	faults, statements := slices.Clone(r.Scenario.Faults), effect.KeyStoreOf(r.observer.Facts()).Statements()
+	faults, statements := slices.Clone(r.Scenario.Faults), drivers.KeyStatements(effect.KeyStoreOf(r.observer.Facts()))
 	for i := range faults {
 		if isOpen(faults[i]) {
 			faults[i].Statement = statements

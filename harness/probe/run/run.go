@@ -111,6 +111,7 @@ func (r *run) calibrate(ctx context.Context) error {
 	count, noteUse := r.watchUse()
 	return r.runStages(ctx, []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
+		r.fillFirst,          // a stock lasts for the following requests
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
 		r.checkRoutes,        // and so does one to each further route
 		count,                // what the stores have got so far

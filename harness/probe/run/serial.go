@@ -101,7 +101,7 @@ func (r *run) isUnexplained() bool {
 // mirror sends what another run has sent before its traffic. On a shared testbed that is only the setup.
 func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, err error) {
 	if !r.shared {
-		if err := r.client.CheckTarget(ctx); err != nil {
+		if err := cmp.Or(r.fillFirst(ctx), r.client.CheckTarget(ctx)); err != nil {
 			return nil, err
 		}
 		if err := cmp.Or(r.checkRoutes(ctx), r.learnAnswers(ctx)); err != nil {

@@ -36,23 +36,24 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
-	shared    bool           // the testbed goes back to the pool, whose calibration the run takes
-	deadlocks int64          // before the traffic
-	pace      scenarios.Pace // that the scenario was fitted to
-	stocks    []string       // the places from which requests take, and which may not last
-	aged      []string       // the keys without a success whose claims were set back
-	mayRunOut bool           // some of those could not be filled
-	owners    service.Owners // see rowOwners
-	facts     verdict.Run
-	started   time.Time // of the testbed
-	ops       operation.Runner
-	controls  *controls.Learner
-	ended     operation.Result   // the traffic
-	observer  *observe.Observer  // nil when shares are merged
-	onEvents  bool               // the phases and the faults follow each other, and no clock
-	losing    []fault.Target     // the parts that faults make lose data
-	counted   map[string]float64 // the counters of the servers after the controls
-	live      evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
+	shared      bool           // the testbed goes back to the pool, whose calibration the run takes
+	deadlocks   int64          // before the traffic
+	pace        scenarios.Pace // that the scenario was fitted to
+	stocks      []string       // the places from which requests take, and which may not last
+	filledFirst []string       // see fillFirst
+	aged        []string       // the keys without a success whose claims were set back
+	mayRunOut   bool           // some of those could not be filled
+	owners      service.Owners // see rowOwners
+	facts       verdict.Run
+	started     time.Time // of the testbed
+	ops         operation.Runner
+	controls    *controls.Learner
+	ended       operation.Result   // the traffic
+	observer    *observe.Observer  // nil when shares are merged
+	onEvents    bool               // the phases and the faults follow each other, and no clock
+	losing      []fault.Target     // the parts that faults make lose data
+	counted     map[string]float64 // the counters of the servers after the controls
+	live        evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
 }
 
 func (o Options) newRun(ops operation.Runner, client *service.Client) *run {

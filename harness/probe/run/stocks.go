@@ -11,13 +11,31 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // This file keeps a balance or a stock from running out under load that the user has not measured out.
 
+// fillFirst raises those that would not last for the single requests before the traffic.
+func (r *run) fillFirst(ctx context.Context) error {
+	if !r.Spread || r.Target.Running() || r.Target.HasRunningStore() || r.Target.Evidence.By == target.ByOperation {
+		return nil
+	}
+	f := renew.Filler{Ops: r.ops, Client: r.client, Executions: r.mostExecutions()}
+	defer r.ops.Observe(ctx, r.started).Close()
+	for _, name := range r.Scenario.Routes() {
+		if e, _ := r.Target.Endpoint(name); !e.NoKey && !e.UsesPosition() {
+			f.FillFirst(ctx, e)
+		}
+	}
+	r.filledFirst = f.Filled
+	return ctx.Err()
+}
+
 // fillStocks raises the numbers from which the controls have taken, if they may not last.
 func (r *run) fillStocks(ctx context.Context) error {
 	f := r.fill(ctx, r)
+	f.Filled = schedule.AddNew(f.Filled, r.filledFirst...)
 	r.stocks, r.mayRunOut = f.Scarce, f.MayRunOut
 	for _, place := range f.Filled {
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "filled", Value: place + ", which might have run out"})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/store"
 	callstore "github.com/idemstorm/idemstorm/harness/store/calls"
@@ -119,4 +120,12 @@ func Sources() duty.Sources {
 		}
 	}
 	return sources
+}
+
+// KeyStatements matches the SQL that uses a key store; "" if no SQL server has that.
+func KeyStatements(ks effect.KeyStore) string {
+	if !slices.ContainsFunc(All, func(d store.Driver) bool { return d.SQL && d.Changes != "" && d.Changes == ks.Store }) {
+		return ""
+	}
+	return ks.Statements()
 }

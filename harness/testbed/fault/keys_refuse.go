@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -26,9 +27,9 @@ var keysRefuse = Kind{
 
 // WithoutKeyStore calls send while a key store answers only with errors, and reports whether the service has got one.
 func WithoutKeyStore(ctx context.Context, ks effect.KeyStore, w System, send func()) (met bool, _ error) {
-	s := Spec{Kind: keysRefuse.Name, Statement: ks.Statements()}
+	s := Spec{Kind: keysRefuse.Name, Statement: drivers.KeyStatements(ks)}
 	switch {
-	case ks.Store == effect.Redis:
+	case ks.Store.HoldsKeys():
 		s = Spec{Kind: redisErrors.Name, Code: "LOADING"}
 	case s.Statement == "":
 		return false, nil

@@ -71,6 +71,11 @@ func TestABuiltInScenarioLoadsEachRoute(t *testing.T) {
 	}
 }
 
+func TestABalanceThatLastsForOneOrderIsFilled(t *testing.T) {
+	dir := shop(t, build(t), "", "record: sh client.sh\nreset: {sql: 'UPDATE ${accounts} SET ${balance} = 1000'}\n")
+	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 0, "POST /orders")
+}
+
 func TestARouteWithoutLoadKeepsTheRunFromPassing(t *testing.T) {
 	dir := shop(t, build(t), "", written+"  gone: {path: /nowhere, body: {}}\n  hook: {path: /events, key: {header: Event-Id}}\n")
 	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 5, "gone got no load", "hook got no load", "404")

@@ -175,10 +175,11 @@ func (in *instance) start(ctx context.Context, o Options) (err error) {
 	if t.Running() || t.HasRunningStore() {
 		in.seed ^= in.client.Seed // the store may know the keys of this seed
 	}
+	endpoint, _ := t.Endpoint(contract.ServiceRoute)
+	in.fillFirst(ctx, endpoint, started)
 	if err := in.client.CheckTarget(ctx); err != nil {
 		return err
 	}
-	endpoint, _ := t.Endpoint(contract.ServiceRoute)
 	if err := in.client.LearnAnswers(ctx, endpoint); err != nil {
 		return err
 	}

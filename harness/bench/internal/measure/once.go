@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // checkWithin bounds the check after a stage.
@@ -42,6 +43,14 @@ func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 	in.fillStocks(ctx)
 	in.observer.KeepNetChanges(ctx)
 	_ = in.ops.Begin(ctx, operation.Load, nil) // only a new key can fail
+}
+
+// fillFirst raises each balance that would not last for the controls.
+func (in *instance) fillFirst(ctx context.Context, e *target.Endpoint, started time.Time) {
+	if t := in.target; !t.Running() && !t.HasRunningStore() && t.Evidence.By != target.ByOperation {
+		defer in.ops.Observe(ctx, started).Close()
+		(&renew.Filler{Ops: in.ops, Client: in.client, Executions: mostSamples}).FillFirst(ctx, e)
+	}
 }
 
 // fillStocks raises each balance that a benchmark would use up.

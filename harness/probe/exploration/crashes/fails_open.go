@@ -7,6 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -20,10 +21,10 @@ func MayFailOpen(t target.Target) bool {
 func sparingKeyStore(faults []explore.Fault, ks effect.KeyStore) []explore.Fault {
 	usesKeys := regexp.MustCompile("(?i)" + ks.Statements())
 	isSpared := func(s schedule.Step) bool {
-		if ks.Store == effect.Redis {
-			return s.Store == schedule.Redis
+		if ks.Store.HoldsKeys() {
+			return s.Store.Traits().Keys
 		}
-		return ks.Statements() != "" && !s.InTransaction && usesKeys.MatchString(s.SQL)
+		return drivers.KeyStatements(ks) != "" && !s.InTransaction && usesKeys.MatchString(s.SQL)
 	}
 	for i, f := range faults {
 		if !f.Fatal {

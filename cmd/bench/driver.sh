@@ -5,6 +5,7 @@
 #
 #   cmd/bench/driver.sh [-rounds N] [-clients N] [-length 3s]
 #   PEERS='vegeta wrk' cmd/bench/driver.sh -rounds 6 -length 2s    only these two, in under two minutes
+#   PEERS='routes vegeta wrk' cmd/bench/driver.sh                   also the driver with four routes, tokens and prepared ids
 #
 # vegeta writes its results to a file, as the driver does; k6 and wrk keep sums only. The processor time of a generator is that of its whole process:
 # planning is in the driver's, reading a script in k6's. `driver drive -profile FILE` shows where the driver's goes.

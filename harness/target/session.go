@@ -30,7 +30,7 @@ func (t Target) actsAsBrowser() bool {
 
 // withCookies adds the cookies that setup requests have received to the filled headers of a request.
 func (e *Endpoint) withCookies(filled, user map[string]string, v Values) map[string]string {
-	if len(v.Saved) == 0 {
+	if len(browser.Jar(v.Saved).Entries()) == 0 {
 		return filled
 	}
 	own := cmp.Or(filled["Cookie"], headerOf(user, "Cookie"), headerOf(e.Headers, "Cookie"))

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/base/process"
@@ -154,8 +155,7 @@ func (e *Endpoint) FilledHeaders(user map[string]string, v Values) (out map[stri
 			if out == nil {
 				out = map[string]string{}
 			}
-			t, _ := parseTemplate(value, e.known) // validate has parsed it before
-			out[http.CanonicalHeaderKey(name)] = string(t.fill(nil, v))
+			out[http.CanonicalHeaderKey(name)] = string(e.headerTemplate(value).fill(nil, v))
 		}
 	}
 	return e.withCookies(out, user, v)
@@ -273,4 +273,18 @@ func (t Target) HeaderLines(a Accounts) func(endpoint string, user int64) string
 		}
 	}
 	return func(endpoint string, user int64) string { return lines[caller{endpoint, user}] }
+}
+
+// headerTemplates has those that were parsed, by their text. Each request of a load fills them.
+var headerTemplates sync.Map
+
+func (e *Endpoint) headerTemplate(text string) template {
+	if known, found := headerTemplates.Load(text); found {
+		return known.(template)
+	}
+	t, err := parseTemplate(text, e.known)
+	if err == nil { // validate has reported the error
+		headerTemplates.Store(text, t)
+	}
+	return t
 }

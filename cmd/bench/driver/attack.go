@@ -26,6 +26,7 @@ type loadSpec struct {
 	keys    int
 	rate    float64
 	length  time.Duration // of an open loop; bound of a closed one
+	routes  bool          // see overRoutes
 	flags   *flag.FlagSet
 }
 
@@ -62,13 +63,17 @@ func (a loadSpec) run(ctx context.Context, planned func()) (outcome, error) {
 		return outcome{}, err
 	}
 	accounts := target.Accounts{Users: []target.Account{{ID: 1}, {ID: 2}}}
-	p, err := workload.Build(workload.Input{
-		Spec: workload.Spec{Phases: a.phases()}, Seed: 1, Contract: orders.StatedContract(), Accounts: accounts.Users, Target: orders,
-	})
+	in := workload.Input{Spec: workload.Spec{Phases: a.phases()}, Seed: 1, Contract: orders.StatedContract(), Accounts: accounts.Users, Target: orders}
+	if a.routes {
+		if in, err = overRoutes(in); err != nil {
+			return outcome{}, err
+		}
+	}
+	p, err := workload.Build(in)
 	if err != nil {
 		return outcome{}, err
 	}
-	headers := orders.HeaderLines(accounts)
+	headers := in.Target.HeaderLines(accounts)
 	w, err := history.Create(a.history)
 	if err != nil {
 		return outcome{}, err
@@ -76,7 +81,7 @@ func (a loadSpec) run(ctx context.Context, planned func()) (outcome, error) {
 	planned()
 	zero := time.Now()
 	result, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: p.Traffic(), Targets: []string{a.target}, Headers: headers, Writer: w, Zero: zero, Contract: orders.StatedContract(),
+		Plan: p.Traffic(), Targets: []string{a.target}, Headers: headers, Writer: w, Zero: zero, Contract: in.Contract,
 	})
 	if err := errors.Join(err, w.Close(), ctx.Err()); err != nil {
 		return outcome{}, err
@@ -93,6 +98,7 @@ func (a *loadSpec) set(name string) *flag.FlagSet {
 	a.flags.IntVar(&a.keys, "keys", 0, "operations of a closed loop, each with a key of its own")
 	a.flags.Float64Var(&a.rate, "rate", 0, "operations a second of an open loop")
 	a.flags.DurationVar(&a.length, "length", 5*time.Minute, "of an open loop; bound of a closed one")
+	a.flags.BoolVar(&a.routes, "routes", false, "send to four routes, with tokens and prepared ids")
 	return a.flags
 }
 

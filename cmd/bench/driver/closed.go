@@ -48,7 +48,7 @@ func closed(ctx context.Context, args []string) error {
 			all = append(all, &series{generator: released(*release)})
 		}
 		unwanted := func(name string) bool { return !slices.Contains(strings.Fields(*only), name) }
-		for _, g := range found {
+		for _, g := range append(found, withRoutes) {
 			if !unwanted(g.name) {
 				all = append(all, &series{generator: g})
 			}

@@ -70,7 +70,7 @@ func released(program string) generator {
 	}}
 }
 
-func runDriver(ctx context.Context, program string, s *testbed, l load) (result, error) {
+func runDriver(ctx context.Context, program string, s *testbed, l load, flags ...string) (result, error) {
 	path := filepath.Join(s.dir, "history.jsonl.gz")
 	defer os.Remove(path)
 	args := []string{"drive", "-target", s.url, "-history", path, "-clients", strconv.Itoa(l.clients)}
@@ -84,7 +84,7 @@ func runDriver(ctx context.Context, program string, s *testbed, l load) (result,
 	} else {
 		args = append(args, "-keys", strconv.Itoa(want))
 	}
-	out, cpu, err := command(ctx, program, args...)
+	out, cpu, err := command(ctx, program, append(args, flags...)...)
 	if err != nil {
 		return result{}, err
 	}

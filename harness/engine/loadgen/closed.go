@@ -54,12 +54,12 @@ func queueLength(ph workload.Phase) int {
 // closedLoop lets every client run its operations one after another, and returns how many were started. Each client is one goroutine.
 func (d *driver) closedLoop(ctx, more context.Context, phase int) int64 {
 	clients := d.Plan.Phases[phase].Clients
-	queues := make([]chan job, clients)
+	queues := make([]chan *job, clients)
 	var started atomic.Int64
 	var wg sync.WaitGroup
 	room := min(int64(queueLength(d.Plan.Phases[phase])), d.Plan.Count(phase))
 	for i := range queues {
-		queue := make(chan job, room)
+		queue := make(chan *job, room)
 		queues[i] = queue
 		wg.Go(func() {
 			c := &client{d: d}
@@ -75,7 +75,7 @@ func (d *driver) closedLoop(ctx, more context.Context, phase int) int64 {
 	}
 	for j := range groupOperations(d.Plan.Operations(phase)) {
 		select {
-		case queues[j.op.Client%clients] <- j:
+		case queues[j.op.Client%clients] <- &j:
 			continue
 		case <-more.Done():
 		}
@@ -108,8 +108,8 @@ func (c *client) sender(i int) *sender {
 }
 
 // run runs a job that was due at intended, and returns when all its operations have ended.
-func (c *client) run(ctx, more context.Context, j job, intended int64) {
-	if c.d.isHeld(&j) {
+func (c *client) run(ctx, more context.Context, j *job, intended int64) {
+	if c.d.isHeld(j) {
 		c.runHeld(ctx, more, j.members())
 		return
 	}
@@ -121,9 +121,9 @@ func (c *client) run(ctx, more context.Context, j job, intended int64) {
 }
 
 // runAdmitted is run for a closed loop, whose single operations a fault may admit one at a time.
-func (c *client) runAdmitted(ctx, more context.Context, j job) {
+func (c *client) runAdmitted(ctx, more context.Context, j *job) {
 	d := c.d
-	if d.Admit == nil || len(j.rest) > 0 || d.isHeld(&j) {
+	if d.Admit == nil || len(j.rest) > 0 || d.isHeld(j) {
 		c.run(ctx, more, j, d.now())
 		return
 	}

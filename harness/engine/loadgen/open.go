@@ -124,7 +124,7 @@ func (p *pool) run(c *client, w work) {
 	t := attemptPlan{op: &w.op, n: 1, intended: w.intended, late: p.late, taken: p.d.now()}
 	if len(w.rest) > 0 || w.op.Twin { // several senders, which begin together
 		c.sender(0).waitUntilDue(&t)
-		c.run(p.ctx, p.more, w.job, w.intended)
+		c.run(p.ctx, p.more, &w.job, w.intended)
 		return
 	}
 	c.sender(0).run(p.ctx, p.more, t)

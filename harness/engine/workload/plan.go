@@ -87,7 +87,9 @@ func Build(in Input) (*Plan, error) {
 		p.phases[i] = phasePlan{Phase: spec.complete(), first: id, group: group, positions: part}
 		b := p.builder(i)
 		err := b.run(func(o history.Operation) bool {
-			sum.Add(&o)
+			if in.needs == nil { // KeysWithUser needs no digest
+				sum.Add(&o)
+			}
 			return true
 		})
 		if err != nil {

@@ -107,8 +107,10 @@ class Hurry:
         return self.parts(time.monotonic() + self.seconds, began[self.site])
 
     def parts(self, end: float, obeyed: int) -> "Iterator[float]":
-        while (left := end - time.monotonic()) > 0:
+        left = self.seconds
+        while left > 0:
             yield min(left, LOOK_EVERY)
+            left = end - time.monotonic()
             if self.site in read_orders()[obeyed:].replace("\n", "\t").split("\t"):
                 log("hurried", self.seconds, self.site)
                 return

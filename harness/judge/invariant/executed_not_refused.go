@@ -139,7 +139,12 @@ func (s *scope) hasOtherRequests() bool { return s.rivals }
 
 // wronglyRefuses says whether an answer is wrong if its request was executed.
 func (ix *index) wronglyRefuses(sc *scope, a *attempt) bool {
-	return ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a)
+	return ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a) && !sc.mayHaveLeftClaim(a)
+}
+
+// mayHaveLeftClaim says whether a route that may fail open has done so after a claim whose answer a fault has cost. Nobody completes that claim.
+func (s *scope) mayHaveLeftClaim(refused *attempt) bool {
+	return s.hasTier(contract.TierOpen) && (s.disturbed || len(s.faults) > 0) && refused.answer() == contract.AnswerPreviousFailed
 }
 
 // refuses says whether an answer tells the client for good that its action was not done, and is not what the contract answers to a used key.

@@ -22,7 +22,9 @@ func (r *run) fillFirst(ctx context.Context) error {
 		return nil
 	}
 	f := renew.Filler{Ops: r.ops, Client: r.client, Executions: r.mostExecutions()}
-	defer r.ops.Observe(ctx, r.started).Close()
+	if !r.observer.Active() { // a serial control has its own by now
+		defer r.ops.Observe(ctx, r.started).Close()
+	}
 	for _, name := range r.Scenario.Routes() {
 		if e, _ := r.Target.Endpoint(name); !e.NoKey && !e.UsesPosition() {
 			f.FillFirst(ctx, e)

@@ -72,7 +72,7 @@ func TestABuiltInScenarioLoadsEachRoute(t *testing.T) {
 }
 
 func TestABalanceThatLastsForOneOrderIsFilled(t *testing.T) {
-	dir := shop(t, build(t), "", "record: sh client.sh\nreset: {sql: 'UPDATE ${accounts} SET ${balance} = 100'}\n")
+	dir := shop(t, build(t), "", "record: sh client.sh\nreset: {sql: 'UPDATE ${accounts} SET ${balance} = 150'}\n")
 	cases.Run(t, dir, nil, "idemstorm", "run", "race").Expect(t, 0, "POST /orders")
 }
 

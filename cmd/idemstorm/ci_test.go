@@ -216,13 +216,12 @@ func TestTheActionOfGitHub(t *testing.T) {
 			if code != verdict.ExitViolated {
 				t.Errorf("exit code %d", code)
 			}
-			// Only an exploration finds the line in the code.
-			for folder, file := range map[string]string{"idemstorm": "idemstorm.yaml", "idemstorm/explore": "server.js"} {
-				annotation := regexp.MustCompile("::error file=" + file + `,line=\d+,title=Idemstorm%3A at-most-once::`)
-				if n := len(annotation.FindAllString(output, -1)); n != 1 {
-					t.Errorf("at-most-once is annotated %d times in %s, want once", n, file)
-				}
-				r.has(t, folder+"/results.sarif", `"ruleId": "at-most-once"`, `"uri": "`+file+`"`)
+			annotation := regexp.MustCompile(`::error file=server.js,line=\d+,title=Idemstorm%3A at-most-once::`)
+			if n := len(annotation.FindAllString(output, -1)); n != 2 {
+				t.Errorf("at-most-once is annotated %d times in server.js, want once by the run and once by the exploration", n)
+			}
+			for _, folder := range []string{"idemstorm", "idemstorm/explore"} {
+				r.has(t, folder+"/results.sarif", `"ruleId": "at-most-once"`, `"uri": "server.js"`)
 			}
 		})
 	}

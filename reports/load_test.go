@@ -58,7 +58,10 @@ func TestTheChartShowsTheTimesThatClientsSawWithTheLimit(t *testing.T) {
 }
 
 func TestAP99WithoutTheTimeOutsSaysSo(t *testing.T) {
-	contains(t, rendered(t, ".html", rampRun()), "p99 of those answered", "So are time-outs")
+	ungated := rampRun()
+	ungated.Verdict.Gates = nil // a gate counts them, and its figure takes that place
+	contains(t, rendered(t, ".html", ungated), "p99 of those answered")
+	contains(t, rendered(t, ".html", rampRun()), "So are time-outs")
 }
 
 func TestARunOfAnOlderVersionStillHasItsTimes(t *testing.T) {

@@ -67,7 +67,7 @@ func (x *explainer) needs(next exploration) bool {
 
 func (x *explainer) explore(ctx context.Context, e exploration) {
 	show := x.out.progress("cause")
-	show.Phase(e.route, 0)
+	show.Phase(x.flags.Target.Redactor().Text(e.route), 0)
 	defer show.Done()
 	e.folder = fmt.Sprint("cause-", len(x.done)+1)
 	o := x.flags.stageOptions()

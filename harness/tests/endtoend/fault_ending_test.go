@@ -33,7 +33,7 @@ var struckRuns = []struckRun{
 		"kind: replica-restart, on: replica, replica: 1", "kind: provider-fail-after-acting", "kind: records-age, by: 1m, state: in_flight, every: 1s", "kind: redis-restart",
 	}},
 	{name: "switches and records", subject: ", redis: true", faults: []string{
-		"kind: redis-errors, code: READONLY", "kind: flag, flag: new_orders_disabled, value: true", "kind: provider-down", "kind: records-expire, state: final, every: 1s",
+		"kind: redis-errors, code: READONLY", "kind: keys-refuse, statement: idempotency_keys", "kind: flag, flag: new_orders_disabled, value: true", "kind: provider-down", "kind: records-expire, state: final, every: 1s",
 	}},
 	{name: "postgres killed", faults: []string{"kind: postgres-kill"}},
 	{name: "postgres paused", leaves: true, faults: []string{"kind: postgres-pause"}},

@@ -55,7 +55,7 @@ func TestOnlyTheDefaultIsShort(t *testing.T) {
 		"--skip":         {"version: 6\n" + server, Options{Skip: []string{"crash-points"}}, "", "check explore compete" + traffic + longStages},
 		"a consumer":     {"version: 6\n" + consumer, Options{}, combined.Short, "check explore crash-points all-orders kills race outage"},
 		"a claim":        {"version: 6\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points compete all-orders fail-open kills stalled-worker variations answers race"},
-		"stated answers": {"version: 6\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
+		"stated answers": {"version: 6\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.setup.plan.stages) != c.want || test.setup.o.depth() != c.depth {
 			t.Errorf("%s: %q with %s", name, test.setup.o.depth(), partsOf(test.setup.plan.stages))

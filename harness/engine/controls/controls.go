@@ -43,7 +43,7 @@ type Learner struct {
 	hasty       bool            // the first controls are under way, which wait for no late work
 	orphaned    bool            // see noteFailedJob
 	watches     int             // see WatchTick
-	timers      usualTimers
+	timers      measure.OwnTimers
 }
 
 // New returns a learner for a runner that observes its testbed.

@@ -42,7 +42,7 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 	o.Send = func(ctx context.Context) (sent operation.Sent, err error) {
 		files = l.beforeControl(kind)
 		compareDelayedJobs := l.observer.CountDelayedJobs(ctx, kind)
-		fireOwnTimers := l.watchTimers(kind)
+		fireOwnTimers := l.timers.Watch(l.ops, kind)
 		status, answer, err = request.Send(ctx)
 		fireOwnTimers(ctx)
 		sent.Executed, sent.OtherRoutes = kind != effect.Repetition && contract.Success(status), request.OtherRoutes

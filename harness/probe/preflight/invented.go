@@ -13,15 +13,14 @@ import (
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/store"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // This file finds out whether the service reads the answers that the test invents. One request gets the usual {}, and
@@ -68,7 +67,7 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 		return false
 	}
 	defer c.ops.Observe(ctx, c.started).Close()
-	usual, unreadable := c.react(ctx, sleeps.WatchedAnswer), c.react(ctx, "Idemstorm tests whether the service reads this answer")
+	usual, unreadable := c.react(ctx, measure.WatchedAnswer), c.react(ctx, "Idemstorm tests whether the service reads this answer")
 	reads, doubt := judgeReactions(usual, unreadable, c.invented.worksBeside)
 	if doubt == (stopSign{}) || ctx.Err() != nil {
 		return reads
@@ -172,14 +171,13 @@ func (c *targetCheck) react(ctx context.Context, answer string) reaction {
 		inventor.Invent(answer)
 		defer inventor.Invent("")
 	}
-	preloads := testbed.Preloads(c.Bed)
-	logged := preloads.Mark()
+	lookedFor := measure.WatchMembers(c.ops)
 	marks := service.MarkLogsOf(slices.Concat(c.Bed.Replicas, c.Bed.Companions))
 	asking, cancel := context.WithTimeout(ctx, reactsWithin)
 	defer cancel()
 	r.status, _, _ = request.Send(asking)
 	ended, _ := c.ops.End(ctx, operation.Experiment, operation.Sent{MayNeverEnd: true}) // the caller asks ctx
-	r.members, r.watched = preloads.Members(logged)
+	r.members, r.watched = lookedFor()
 	for _, change := range ended.Window.Changes {
 		if c.invented.tables[change.Table] {
 			r.tables[change.Table] = true

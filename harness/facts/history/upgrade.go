@@ -10,7 +10,7 @@ import (
 func (e *Event) fillMissingFields() {
 	if f := e.Fault; f != nil && len(f.Affects) == 0 {
 		switch target, _, _ := strings.Cut(f.On, " "); target {
-		case "store":
+		case "store", "keys":
 			f.Affects = []Part{PartStore}
 		case "database":
 			f.Affects = []Part{PartDatabase}

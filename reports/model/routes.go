@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports/wording"
-	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 )
 
 // Routes is a test of several routes as all formats show it. Its Test has no rows and no findings.

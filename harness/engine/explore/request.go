@@ -40,7 +40,9 @@ type Client struct {
 }
 
 // SendLoggedIn lets a function make each attempt, which repeats one whose token has expired.
-func SendLoggedIn(c *Client, send func(context.Context, http.Header, func() (status int))) { c.loggedIn = send }
+func SendLoggedIn(c *Client, send func(context.Context, http.Header, func() (status int))) {
+	c.loggedIn = send
+}
 
 // HearHeaders shows a function the headers of each attempt that is answered.
 func HearHeaders(c *Client, hear func(request, answer http.Header)) { c.hear = hear }

@@ -1,8 +1,8 @@
 package loadgen
 
 import (
-	"fmt"
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 

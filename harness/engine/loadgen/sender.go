@@ -21,15 +21,15 @@ import (
 
 // sender sends one request at a time, on its own connection to each replica. It is not safe for concurrent use.
 type sender struct {
-	d        *driver
-	conns    []*http1.Conn // by replica, from 0; nil where none is open
-	history  *history.Recorder
-	latency  *stats.Recorder
-	groups   map[[2]string]string // latency groups by route and answer
-	request  []byte
-	sent *history.Operation // the last one, with the tokens that it had
-	answers  *answerFilter
-	second   *sender // of the client's second connection, for twins; nil until there are any
+	d       *driver
+	conns   []*http1.Conn // by replica, from 0; nil where none is open
+	history *history.Recorder
+	latency *stats.Recorder
+	groups  map[[2]string]string // latency groups by route and answer
+	request []byte
+	sent    *history.Operation // the last one, with the tokens that it had
+	answers *answerFilter
+	second  *sender // of the client's second connection, for twins; nil until there are any
 }
 
 func (d *driver) newSender() *sender {

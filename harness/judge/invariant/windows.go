@@ -150,7 +150,7 @@ func (ix *index) markAttempt(s *scope, a *attempt) {
 	for i := range ix.windows {
 		if w := &ix.windows[i]; w.overlaps(a.sent, until, m) {
 			s.disturbed = s.disturbed || w.store || w.database
-			s.outage = s.outage || w.store
+			s.outage = s.outage || w.store || w.database && ix.contract.TiersByWork && s.hasTier(contract.TierOpen) // a service may keep its keys there
 		}
 	}
 	s.off = s.off || ix.flagPossible(flagMiddleware, false, a.sent, until)

@@ -1,8 +1,9 @@
 package probe
 
-import "github.com/idemstorm/idemstorm/harness/facts/result"
-
-import "github.com/idemstorm/idemstorm/harness/judge/combined"
+import (
+	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/judge/combined"
+)
 
 // This file names the stages that other stages follow or rely on.
 

@@ -142,7 +142,7 @@ func (ix *index) wronglyRefuses(sc *scope, a *attempt) bool {
 	return ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a) && !sc.mayHaveLeftClaim(a)
 }
 
-// mayHaveLeftClaim says whether a route that may fail open has done so after a claim whose answer a fault has cost. Nobody completes that claim.
+// mayHaveLeftClaim says whether a refusal may come from an abandoned claim. A route that fails open leaves one if the answer to its claim is lost.
 func (s *scope) mayHaveLeftClaim(refused *attempt) bool {
 	return s.hasTier(contract.TierOpen) && (s.disturbed || len(s.faults) > 0) && refused.answer() == contract.AnswerPreviousFailed
 }

@@ -57,6 +57,13 @@ type reaction struct {
 	watched bool     // members has all of them
 }
 
+// named lists the first few members. It leaves out "*", which says that the service has listed all of them.
+func (r reaction) named() []string {
+	const most = 8
+	names := slices.DeleteFunc(slices.Clone(r.members), func(name string) bool { return name == "*" })
+	return names[:min(len(names), most)]
+}
+
 // reactsWithin bounds a request whose service may repeat its call for ever.
 const reactsWithin = 5 * time.Second
 
@@ -75,7 +82,7 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	for _, host := range hostsOf(c.invented.calls) {
 		q := result.Question{Kind: result.UndeclaredCall, Place: host, Owner: host, Example: doubt.logged, Text: fmt.Sprintf(
 			"The service reads the {} with which the test answers for %s. It then %s, so its work may be untested. %s",
-			host, doubt.then, offerAnswers(host, c.invented.calls, usual.members))}
+			host, doubt.then, offerAnswers(host, c.invented.calls, usual.named()))}
 		c.ask(CheckNote{Unjudged, strings.TrimSpace("calls: " + q.Text + " " + q.Example)}, q)
 	}
 	return true
@@ -83,7 +90,6 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 
 // offerAnswers names the line that gives a host real answers.
 func offerAnswers(host string, calls, members []string) string {
-	members = slices.DeleteFunc(slices.Clone(members), func(name string) bool { return name == "*" })
 	if len(members) == 0 {
 		return fmt.Sprintf("Write calls: {%q: {from: FILE, once: [%s]}}, with an OpenAPI document, a HAR or one example of the answer.",
 			host, strings.Join(writesAt(host, calls), ", "))
@@ -91,7 +97,7 @@ func offerAnswers(host string, calls, members []string) string {
 	var offer httpwire.Offer
 	for _, call := range calls {
 		if request, is := strings.CutSuffix(call, " at "+host); is {
-			offer.Answer(request, "{"+strings.Join(members[:min(len(members), 8)], ": VALUE, ")+": VALUE}")
+			offer.Answer(request, "{"+strings.Join(members, ": VALUE, ")+": VALUE}")
 			if !strings.HasPrefix(request, "GET ") {
 				offer.Once(request)
 			}
@@ -135,7 +141,7 @@ func judgeReactions(usual, unreadable reaction, worksBeside bool) (reads bool, d
 		return ""
 	}
 	same := usual.status == unreadable.status && maps.Equal(usual.tables, unreadable.tables) && onlyIn(unreadable, usual) == ""
-	members := slices.DeleteFunc(slices.Clone(usual.members), func(name string) bool { return name == "*" })
+	members := usual.named()
 	switch logged := onlyIn(usual, unreadable); {
 	case same && len(members) == 0:
 		return false, stopSign{}
@@ -144,7 +150,7 @@ func judgeReactions(usual, unreadable reaction, worksBeside bool) (reads bool, d
 	case !worksBeside:
 		return true, stopSign{then: "saves nothing but its answer"}
 	case len(members) > 0:
-		return true, stopSign{then: "looks in vain for " + strings.Join(members[:min(len(members), 8)], ", ")}
+		return true, stopSign{then: "looks in vain for " + strings.Join(members, ", ")}
 	case usual.watched && len(usual.members) == 0: // it only parses the answer
 		return true, stopSign{}
 	}

@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"maps"
 	"path/filepath"
 	"slices"
 
@@ -53,18 +52,17 @@ func (r *run) succeeded(a *history.Attempt) bool {
 
 // lastingRefusals is loadgen.Settle.Lasting, from the repetitions among the controls. A test asks about those itself,
 // and after a fault the same status may stand for a claim that expires.
-func (r *run) lastingRefusals() (byRoute map[string]int) {
+func (r *run) lastingRefusals() map[string]int {
 	if r.lender == nil || r.lender.Known.Check != nil || len(r.Scenario.Faults) > 0 {
 		return nil
 	}
-	facts := r.observer.Facts()
+	facts, byRoute := r.observer.Facts(), map[string]int{}
 	for _, route := range facts.Routes {
 		if route.Main {
 			route.Controls = slices.Concat(facts.Controls, route.Controls)
 		}
 		for _, w := range route.Controls {
 			if w.Kind == effect.Repetition && w.Status/100 == 4 {
-				byRoute = maps.Collect(maps.All(byRoute))
 				byRoute[route.ID] = w.Status
 			}
 		}

@@ -42,7 +42,7 @@ type run struct {
 	stocks      []string       // the places from which requests take, and which may not last
 	filledFirst []string       // see fillFirst
 	aged        []string       // the keys without a success whose claims were set back
-	mayRunOut   bool           // some of those could not be filled
+	mayRunOut   bool           // some stocks could not be filled
 	owners      service.Owners // see rowOwners
 	facts       verdict.Run
 	started     time.Time // of the testbed

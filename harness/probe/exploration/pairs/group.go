@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/request"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -168,7 +169,7 @@ func (c *requestGroup) class(request int) string {
 		class += " with another " + varied.Name()
 	}
 	if request == 1 && c.trial.Retried {
-		class += " and a retry"
+		class += schedule.AndRetry
 	}
 	return class
 }

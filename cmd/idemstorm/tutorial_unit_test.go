@@ -31,9 +31,10 @@ func TestTheFindingInTheREADMEQuotesTheLinesOfItsService(t *testing.T) {
 }
 
 // Only the commands of console blocks are played. Of the others, two install Idemstorm, the tests of the demo run its
-// script and the line with --record, and one runs the tests. The lines with --data need a user's stores, which data_linux_test.go sets up.
+// script and the line with --record, and one runs the tests. The recorded mixtures of target/cases/mixtures run the gate.
+// The lines with --data need a user's stores, which data_linux_test.go sets up.
 func TestTheREADMEHasNoOtherCommands(t *testing.T) {
-	known := regexp.MustCompile(`^$|^# |^(idemstorm test --listen|go install|git clone|make demo|make test|idemstorm test --data dev|idemstorm test --record "npm test" -- npm start)\b`)
+	known := regexp.MustCompile(`^$|^# |^(idemstorm test --listen|go install|git clone|make demo|make test|idemstorm test --data dev|idemstorm run --suite quick --p99|idemstorm test --record "npm test" -- npm start)\b`)
 	readme := excerpt.ReplaceAllString(consoleBlock.ReplaceAllString(markdown(t)["README.md"], ""), "")
 	for _, block := range fenced.FindAllString(readme, -1) {
 		lines := strings.Split(block, "\n")

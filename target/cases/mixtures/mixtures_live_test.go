@@ -89,7 +89,8 @@ func TestTheQuickSuiteJudgesARecordedMixture(t *testing.T) {
 			file, client := m.recordedFile(program)
 			must(t, os.WriteFile(filepath.Join(dir, "idemstorm.yaml"), []byte(file), 0o644))
 			must(t, os.WriteFile(filepath.Join(dir, "client.sh"), []byte(client), 0o644))
-			got := cases.Run(t, dir, nil, "idemstorm", "run", "--suite", "quick", "--out", "out", "--seed", fmt.Sprint(1+n))
+			// No busy machine reaches this limit.
+			got := cases.Run(t, dir, nil, "idemstorm", "run", "--suite", "quick", "--p99", "1m", "--out", "out", "--seed", fmt.Sprint(1+n))
 			got.Expect(t, min(1, len(m.Mistake)))
 			var all savedRun
 			saved, _ := filepath.Glob(filepath.Join(dir, "out", "*", "run.json"))

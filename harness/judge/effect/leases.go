@@ -58,10 +58,18 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 // MayRekey reports whether the test may have changed the idempotency key of a call, by setting a time back. Each execution
 // must write that time, and the job must have kept it when it took the row again. The time of a lease is written anew.
 func (m *Model) MayRekey(w Window) bool {
-	if len(w.Ended) == 0 || !m.controls.usable() {
+	isCall := func(c Change) bool { return c.Store == Calls }
+	if len(w.Ended) == 0 || !m.controls.usable() || !slices.ContainsFunc(w.Changes, isCall) {
 		return false
 	}
-	got, usual := m.meter.measure(&w, w.Changes), updatedCells(m.controls.fresh)
+	usual := updatedCells(m.controls.fresh)
+	isUsual := func(l Lease) bool {
+		return slices.ContainsFunc(l.Times, func(t LeaseTime) bool { return usual[Place{l.Table, t.Column}] })
+	}
+	if !slices.ContainsFunc(w.Ended, isUsual) { // measuring the traffic of a run takes long
+		return false
+	}
+	got := m.meter.measure(&w, w.Changes)
 	keeps := func(r *row) bool {
 		return slices.ContainsFunc(w.Ended, func(l Lease) bool {
 			return l.Table == r.table && slices.ContainsFunc(l.Times, func(t LeaseTime) bool {

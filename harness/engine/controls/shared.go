@@ -103,6 +103,7 @@ func (l *Learner) Refer(c Set) {
 	l.observer.Update(func(f *effect.Facts) {
 		f.Reference, f.Controls = c.facts.Controls, slices.DeleteFunc(slices.Clone(f.Controls), isExperiment)
 		f.Declared.Sessions = schedule.AddNew(slices.Clip(f.Declared.Sessions), c.facts.Declared.Sessions...)
+		f.Declared.Proofs = slices.Concat(c.facts.Declared.Proofs, f.Declared.Proofs)
 		for _, w := range c.facts.Controls {
 			if isExperiment(w) {
 				f.Controls = append(f.Controls, w)

@@ -197,6 +197,14 @@ func (c *Client) Play(a Attempt) Play {
 	return Play{Answer: schedule.Answer{Status: a.Status, Received: a.Received, Class: c.Class(a), Body: string(a.Answer), Trace: a.Trace}, Sent: []Attempt{a}}
 }
 
+// AskedWait is the wait that the last answer asks for; 0 if it names none.
+func (p Play) AskedWait() time.Duration {
+	if len(p.Sent) == 0 {
+		return 0
+	}
+	return throttle.RetryAfter(p.Sent[len(p.Sent)-1].retryAfter)
+}
+
 // Class names an attempt's answer by the contract, or Lost.
 func (c *Client) Class(a Attempt) string {
 	if a.Status == 0 {

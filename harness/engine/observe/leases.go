@@ -2,11 +2,13 @@ package observe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/store"
@@ -50,18 +52,35 @@ func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration, of ..
 	}
 	claims := o.Model().Claims(w, by)
 	o.Backdate(ctx, claims)
+	return len(claims)+o.Expire(ctx, w.Changes, total) > 0
+}
+
+// Expire ends the keys that some changes have written, if they have no more than some time to live. It counts all that expire.
+func (o *Observer) Expire(ctx context.Context, changes []effect.Change, within time.Duration) int {
 	var keys []string
-	for _, c := range w.Changes {
+	for _, c := range changes {
 		if c.Expires && c.New != nil {
 			keys = schedule.AddNew(keys, c.Row)
 		}
 	}
 	for _, s := range store.Having[store.Expirer](o.bed.Attached()) {
 		for _, key := range keys {
-			s.ExpireLocks(ctx, key, total, o.bed.Attached().Jobs.Owns)
+			s.ExpireLocks(ctx, key, within, o.bed.Attached().Jobs.Owns)
 		}
 	}
-	return len(claims)+len(keys) > 0
+	return len(keys)
+}
+
+// Deadline says when a key expires. It is zero if its store does not tell.
+func (o *Observer) Deadline(ctx context.Context, key capture.Group) time.Time {
+	if !o.Active() {
+		return time.Time{}
+	}
+	values, _ := o.recorder.Sample(ctx, capture.Sample{Group: key, Column: effect.KeyExpiry}) // a table has no such column
+	if at, isNumber := delta.Number(cmp.Or(values...)); isNumber {
+		return time.UnixMilli(int64(at))
+	}
+	return time.Time{}
 }
 
 // Backdate sets the times of some rows back. A store that refuses keeps them.

@@ -77,7 +77,7 @@ func (f *Filler) raise(ctx context.Context, places []string, changes []effect.Ch
 	for _, s := range Taken(changes, f.Executions) {
 		switch {
 		case !slices.Contains(places, s.Place.String()):
-		case s.Change.Store.HoldsKeys() || f.Ops.Observer().Edit(ctx, s.Filled(f.Executions)) != nil:
+		case f.Ops.Observer().Edit(ctx, s.Filled(f.Executions)) != nil:
 			f.MayRunOut = true
 		default:
 			f.Filled = schedule.AddNew(f.Filled, s.Place.String())

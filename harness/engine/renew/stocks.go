@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
-
-	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
@@ -34,14 +31,7 @@ func Taken(changes []effect.Change, executions float64) (list []Stock) {
 
 // Filled is the edit after which a stock lasts for so many executions.
 func (s Stock) Filled(executions float64) capture.Edit {
-	row := capture.Group{Table: s.Change.Table, Row: s.Change.New}
-	for column, value := range gjson.ParseBytes(row.Row).ForEach {
-		isPlain := value.Type == gjson.String || value.Type == gjson.Number
-		if isPlain && value.String() != "" && strings.Contains(s.Change.Row, value.String()) && column.Str != s.Place.Column {
-			row.By = append(row.By, column.Str)
-		}
-	}
-	return capture.Set{Group: row, Numbers: map[string]float64{s.Place.Column: math.Ceil(2 * s.step * executions)}}
+	return capture.Set{Group: capture.RowOf(s.Change, s.Place.Column), Numbers: map[string]float64{s.Place.Column: math.Ceil(2 * s.step * executions)}}
 }
 
 // executionsOfTest is more than one testbed usually gets.

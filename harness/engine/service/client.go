@@ -41,6 +41,7 @@ type Client struct {
 	Seed     uint64        // of the keys. It is drawn, because a store may outlive the run
 	Patience time.Duration // bound on one request; default AskWithin
 	Alike    bool          // see target.Values
+	Hasty    bool          // it waits for no rate limit, and returns that answer
 	// Doubled are the ids of the executions of a single request, if the service has executed one several times.
 	Doubled []string
 	// Captured lists executions from the captured changes, if the target file has no evidence; it may be nil.
@@ -129,6 +130,9 @@ type Answer struct {
 // Fits reports whether a row of the contract allows the status of the answer.
 func (a Answer) Fits(row contract.Promise) bool { return row.Accepts(a.Received.Status, a.Reading) }
 
+// SaysToWait reports whether the client is told to come again later.
+func (a Answer) SaysToWait() bool { return a.Status == http.StatusTooManyRequests || a.retryAfter != "" }
+
 // Ask sends one request under a key.
 func (r *Client) Ask(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key string) (Answer, error) {
 	return r.AskAs(ctx, base, e, kind, user, key, key)
@@ -200,6 +204,9 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 }
 
 func (r *Client) send(ctx context.Context, method, url string, body []byte, headers http.Header) (a Answer, err error) {
+	if r.Hasty {
+		return r.sendOnce(ctx, method, url, body, headers)
+	}
 	gaveUp := throttle.At(ctx, r.gaugeOf(url), func() (bool, string) {
 		a, err = r.sendOnce(ctx, method, url, body, headers)
 		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.retryAfter

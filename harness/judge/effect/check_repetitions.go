@@ -76,12 +76,13 @@ func (cc *controlCheck) repeatedChange(a aspect) (d Difference, found bool) {
 	default:
 		d.Sentence = fmt.Sprintf("A repeated %s changed %s, which a first %[1]s does not.", request, a.Place)
 	}
+	d.Sentence += cc.declared.meaningOf(a.Place).reason()
 	return d, true
 }
 
 // executesAgain reports whether what a repetition changes is known to be work.
 func (cc *controlCheck) executesAgain(a aspect, d Difference, again *tally, elsewhere bool) bool {
-	if slices.Contains(cc.declared.OnceCalls, a.Table) {
+	if slices.Contains(cc.declared.OnceCalls, a.Table) || d.Steady && cc.declared.meaningOf(a.Place).isWork() {
 		return true
 	}
 	if a.quantity == added && cc.calls.repeatsCall(a.Table) {

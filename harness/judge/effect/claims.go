@@ -1,6 +1,7 @@
 package effect
 
 import (
+"encoding/json"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/delta"
@@ -42,4 +43,16 @@ func (w Window) stored(table, column, value string) string {
 		}
 	}
 	return value
+}
+
+// SetBack returns each time in a row that is not older than a span, by its column, as it would be after a wait.
+func SetBack(row []byte, span, wait time.Duration) map[string]json.RawMessage {
+	now, times := newClock(time.Now().Add(-span), time.Now()), map[string]json.RawMessage{}
+	for column, value := range delta.Read(row).Members {
+		at := delta.Parse(value.String())
+		if earlier := now.backdate(value, wait); earlier != "" && now.unit(at) != 0 && float(at.N)*now.unit(at) >= now.from {
+			times[column] = json.RawMessage(earlier)
+		}
+	}
+	return times
 }

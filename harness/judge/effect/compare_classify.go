@@ -23,6 +23,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 	case !d.More && c.baseline.cannotBeLost(a.Place):
 		c.result.excuse(a.Place, byClock)
 		return
+	case !d.More && c.declared.meaningOf(a.Place) == OfAttempt:
+		c.result.excuse(a.Place, byAttempt)
+		return
 	case d.More && c.hasOnlyDrafts(a.Table):
 		addLine(&c.result.NotChecked, "what becomes of a spare draft ("+a.Table+"). It moves no money unless it is confirmed")
 		return
@@ -123,6 +126,8 @@ func (c *comparer) isNoteOfFailure(a aspect) bool {
 func (c *comparer) isWrong(a aspect, d Difference, found mismatch) bool {
 	switch {
 	case found.suspected:
+		return false
+	case !d.More && c.declared.meaningOf(a.Place) == Quota: // a service may rather serve than count
 		return false
 	case c.got.Overtaken && d.Usual && !d.More && !a.quantity.isSum(): // nothing has failed, and the job has ended
 		return true

@@ -35,6 +35,7 @@ type Declared struct {
 
 	JobRecords []JobRecord `json:"job_records,omitempty"` // of the job libraries that were found
 	Sessions   []Session   `json:"sessions,omitempty"`    // that were found
+	Proofs     []Proof     `json:"proofs,omitempty"`      // that edits of the data have given
 }
 
 // MayHaveJobs reports whether a job may do a part of the work. A stage that runs the jobs itself sees no late work.

@@ -32,6 +32,7 @@
 // # 4. Harmless or work
 //
 //   - harmless.go lists each reason not to compare a change. harmless_places.go applies those that hold for a place.
+//   - proofs.go: what edits of the data have shown about a count or a column.
 //   - work.go: the work of an execution, and its main effect. byproducts.go: statistics and caches beside that work.
 //   - ground.go: whether that is declared, shown or assumed. An assumption leads to a question, never to a violation.
 //

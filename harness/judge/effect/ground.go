@@ -69,6 +69,10 @@ func (gr *groundSet) findGround(a aspect) ground {
 		return assumedWork("A file may be a log.")
 	case isID:
 		return assumedWork("It holds the id of a new row, and ids may have gaps.")
+	case d.meaningOf(a.Place).isWork():
+		return shownWork
+	case d.meaningOf(a.Place) == MayBeOfAttempt:
+		return assumedWork("A duplicate that does no work writes it too, so it may only note the attempt.")
 	case gr.tables.expires[a.Table] && (a.quantity != amount || !gr.dependencies.followsRequest(a)):
 		return assumedWork("It expires, as a cache or a limit does.")
 	case gr.work.isMain(a.Place):

@@ -33,6 +33,12 @@ var (
 	// Accepts the counter of a rate limit.
 	// Not: a daily sum that each retry adds to.
 	byAttemptCounter = harmless(groundAssumed, "attempt-counter", "expires, and no attempt moves it by more than one step")
+	// Accepts the counter of a rate limit, whatever its step.
+	// Not: a quota that each retry uses up.
+	byRateLimit = harmless(groundShown, "rate-limit", "expires, and at its limit the service tells the client to wait")
+	// Accepts that a fault loses the address of the last visit.
+	// Not: the state of an order, which each attempt sets too.
+	byAttempt = harmless(groundShown, "attempt", "a duplicate that does no work writes it too")
 	// Accepts locks and cached values.
 	// Not: a reservation that each retry makes again, and that expires.
 	byExpiry = harmless(groundAssumed, "expiry", "expires, and is a lock, a copy of another value, or gone")

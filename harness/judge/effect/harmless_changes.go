@@ -17,7 +17,7 @@ func (e *measurement) ruleForChange(c Change) *rule {
 	case !e.tables.expires[table]:
 	case c.New == nil:
 		return byExpiry
-	case c.Old == nil && e.startsCount(delta.Flatten(c.New)):
+	case c.Old == nil && e.startsCount(delta.Flatten(c.New)) && !e.declared.mayHoldQuota(table):
 		return byAttemptCounter
 	}
 	return nil

@@ -77,8 +77,10 @@ func (rs *ruleSet) hasWorkBesideMessages() bool {
 func (rs *ruleSet) exempt(a aspect) bool { return rs.ruleFor(a) != nil }
 
 func (rs *ruleSet) ruleForExpiring(a aspect) *rule {
-	switch {
-	case rs.expiringWork[a], a.quantity == amount && !rs.tables.inControls[a.Table]: // nothing shows the step of one attempt
+	switch meaning := rs.declared.meaningOf(a.Place); {
+	case a.quantity.isSum() && meaning == RateLimit:
+		return byRateLimit
+	case a.quantity.isSum() && meaning.mayBeWork(), rs.expiringWork[a], a.quantity == amount && !rs.tables.inControls[a.Table]: // nothing shows the step of one attempt
 		return nil
 	case a.quantity.isSum():
 		return byAttemptCounter

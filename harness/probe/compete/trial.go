@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
@@ -22,6 +23,8 @@ type Trial struct {
 	Fill   int            // then the main request is sent this often, each time as a new operation
 	Order  []int          // then these requests are sent in turn: 0 is the main one, 1 the second. A race sends both
 	Amount Replacement    // in each request
+
+	AfterWait []capture.Edit // follow the first 429, whose request is then sent again
 
 	// Without these three fields, the second request is as Runner.Prepare has made it.
 	Duplicate bool            // each request is a copy of the first one, with its key
@@ -100,6 +103,8 @@ type Result struct {
 	Rows    Changes         // by the edits, the requests and their jobs
 	Work    []serial.Row    // the rows, keys, calls and messages that a race would compare
 	Steps   []schedule.Step // only from Runner.Trace
+
+	Wait time.Duration // that the last answer asks for; 0 if it names none
 
 	Harmful       bool // a process has crashed, or a rule under "always" is broken
 	EditedSession bool // one of Trial.Ways has done more to a session than renew it

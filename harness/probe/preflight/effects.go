@@ -37,6 +37,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	timers := measure.Timers(c.ops)
 	learner.HasTimers = c.scheduler || timers.FireWithin() > 0
+	learner.Prove(ctx, c.Client)
 	learner.Experiment(ctx, c.Client)
 	measure.WatchVisitors(ctx, c.ops)
 	if c.noteScarce(o.Facts().Controls) {

@@ -31,6 +31,7 @@ const fileEffects = "effects.json.gz"
 func (r *run) runControls(ctx context.Context) error {
 	r.openObserver(ctx)
 	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
+	r.controls.Prove(ctx, r.client)
 	r.controls.LearnRoutes(ctx, r.client, r.furtherRequests())
 	r.Target = r.ops.Waits().Complete(r.Target) // for the testbed of a serial control
 	if r.lender.Known.Check != nil {            // a stage with a testbed of its own must not ask what the check has settled

@@ -33,7 +33,7 @@ func (r *Recorder) Backdate(ctx context.Context, lease effect.Lease) error {
 func (r *Recorder) Empty(ctx context.Context, table string, like []byte) error {
 	for column, value := range gjson.ParseBytes(like).ForEach {
 		if value.Type == gjson.Number || value.Type == gjson.String {
-			_ = r.Apply(ctx, Delete{Group{table, like, []string{column.Str}}}) // some types cannot be compared
+			_ = r.Apply(ctx, Delete{Group{Table: table, Row: like, By: []string{column.Str}}}) // some types cannot be compared
 		}
 	}
 	return r.Apply(ctx, Delete{Group{Table: table}})

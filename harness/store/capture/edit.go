@@ -10,11 +10,13 @@ import (
 
 	"github.com/tidwall/gjson"
 	"github.com/tidwall/sjson"
+
+	"github.com/idemstorm/idemstorm/harness/judge/effect"
 )
 
 // This file has the writes with which a test makes room in data that it rewinds.
 
-// Edit is one of Set, Delete, DeleteAlike, Reopen, Rename and Resize.
+// Edit is one of Set, Assign, Delete, DeleteAlike, Reopen, Rename and Resize.
 type Edit interface {
 	Rows() Group
 	SQL(quotedTable string, d Dialect) string
@@ -33,6 +35,19 @@ type Group struct {
 	Table string
 	Row   json.RawMessage
 	By    []string
+	Key   string // names the row in a store of keys, as a change does
+}
+
+// RowOf is the group with only the row of a change. It does not go by the column that is to be edited.
+func RowOf(c effect.Change, edited string) Group {
+	row := Group{Table: c.Table, Row: c.New, Key: c.Row}
+	for column, value := range gjson.ParseBytes(row.Row).ForEach {
+		isPlain := value.Type == gjson.String || value.Type == gjson.Number
+		if isPlain && value.String() != "" && strings.Contains(c.Row, value.String()) && column.Str != edited {
+			row.By = append(row.By, column.Str)
+		}
+	}
+	return row
 }
 
 // Rows implements Edit.
@@ -69,15 +84,36 @@ func (g Group) rank(weights iter.Seq2[string, int], d Dialect) string {
 const (
 	MostEmptied  = 1000
 	MostReopened = 100
+	MostAssigned = 10_000
 )
+
+// Assign gives a column of a group one value, unless the group has more than MostAssigned rows.
+type Assign struct {
+	Group
+	Column string
+	To     json.RawMessage
+}
+
+// SQL implements Edit.
+func (e Assign) SQL(table string, d Dialect) string {
+	set := d.Quote(e.Column) + " = NULL"
+	if value := gjson.ParseBytes(e.To); value.Type != gjson.Null {
+		set = d.Equals(e.Column, value)
+	}
+	return "UPDATE " + table + " SET " + set + e.whereFew(table, MostAssigned, d)
+}
+
+func (g Group) whereFew(table string, most int, d Dialect) string {
+	const form = "%s AND (SELECT count(*) FROM (SELECT 1 FROM %s%[1]s LIMIT %[3]d) AS few) < %[3]d"
+	return fmt.Sprintf(form, g.where(d), table, most+1)
+}
 
 // Delete takes a group away, unless it has more than MostEmptied rows.
 type Delete struct{ Group }
 
 // SQL implements Edit.
 func (e Delete) SQL(table string, d Dialect) string {
-	const form = "DELETE FROM %s AND (SELECT count(*) FROM (SELECT 1 FROM %[1]s LIMIT %d) AS few) < %[2]d"
-	return fmt.Sprintf(form, table+e.where(d), MostEmptied+1)
+	return "DELETE FROM " + table + e.whereFew(table, MostEmptied, d)
 }
 
 // DeleteAlike empties a table as Recorder.Empty does. In a large table, it deletes the rows that are like a new row.

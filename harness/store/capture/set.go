@@ -19,8 +19,8 @@ type Set struct {
 
 // Lease is the same write for a store without SQL.
 func (e Set) Lease() effect.Lease {
-	lease, edited := effect.Lease{Table: e.Table}, e.edited()
-	for _, column := range slices.Concat(e.By, e.columns()) {
+	lease, edited := effect.Lease{Table: e.Table}, e.Edited()
+	for _, column := range slices.Concat(e.By, e.Columns()) {
 		value := effect.LeaseTime{Column: column, Is: e.Value(column).Raw, Earlier: edited.Value(column).Raw}
 		lease.Times = append(lease.Times, value)
 	}
@@ -30,8 +30,8 @@ func (e Set) Lease() effect.Lease {
 // SQL implements Edit.
 func (e Set) SQL(table string, d Dialect) string {
 	var assignments []string
-	edited := e.edited()
-	for _, column := range e.columns() {
+	edited := e.Edited()
+	for _, column := range e.Columns() {
 		assign := d.assign
 		if _, isNumber := e.Numbers[column]; isNumber {
 			assign = d.Equals
@@ -39,20 +39,21 @@ func (e Set) SQL(table string, d Dialect) string {
 		assignments = append(assignments, assign(column, edited.Value(column)))
 	}
 	if len(e.By) == 0 {
-		e.By = e.columns()
+		e.By = e.Columns()
 	}
 	return "UPDATE " + table + " AS edited SET " + strings.Join(assignments, ", ") + e.where(d)
 }
 
-func (e Set) edited() Group {
+// Edited has the row with the numbers.
+func (e Set) Edited() Group {
 	for path, n := range e.Numbers {
 		e.Row = delta.WithNumber(e.Row, path, strconv.FormatFloat(n, 'f', -1, 64))
 	}
 	return e.Group
 }
 
-// columns lists the columns that hold the numbers.
-func (e Set) columns() (columns []string) {
+// Columns lists the columns that hold the numbers.
+func (e Set) Columns() (columns []string) {
 	for path := range e.Numbers {
 		if names := delta.Split(e.Row, path); names != nil {
 			columns = append(columns, names[0])

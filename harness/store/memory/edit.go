@@ -56,6 +56,8 @@ func (t *tables) Apply(ctx context.Context, e capture.Edit) error {
 		for _, at := range group {
 			delete(t.rows, at)
 		}
+	case capture.Assign:
+		t.write(group, e.Column, gjson.ParseBytes(e.To))
 	case capture.Resize:
 		t.write(group, e.Path[0], e.Resized())
 	case capture.Reopen:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
@@ -78,6 +79,8 @@ func applyEdit(ctx context.Context, in *mongo.Collection, e capture.Edit) error 
 	switch e := e.(type) {
 	case capture.Delete:
 		return deleteFew(ctx, in, filter)
+	case capture.Assign:
+		return assign(ctx, in, filter, document, e)
 	case capture.Reopen:
 		return reopen(ctx, in, document, e)
 	case capture.Rename:
@@ -92,6 +95,19 @@ func deleteFew(ctx context.Context, in *mongo.Collection, filter bson.M) error {
 	n, err := in.CountDocuments(ctx, filter)
 	if err == nil && n <= capture.MostEmptied {
 		_, err = in.DeleteMany(ctx, filter)
+	}
+	return err
+}
+
+func assign(ctx context.Context, in *mongo.Collection, filter bson.M, document bson.Raw, e capture.Assign) error {
+	to := gjson.ParseBytes(e.To)
+	value := to.Value()
+	if fieldOf(document, e.Column).Type == bson.TypeDateTime && to.Type == gjson.String {
+		value = to.Time()
+	}
+	n, err := in.CountDocuments(ctx, filter)
+	if err == nil && n <= capture.MostAssigned {
+		_, err = in.UpdateMany(ctx, filter, bson.M{"$set": bson.M{e.Column: value}})
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/probe/compete"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -56,14 +57,13 @@ func (c *requestGroup) sendSecondAs(way target.Target) {
 // errEdit marks an edit that was not made, as when a constraint forbids the value.
 var errEdit = errors.New("edit a row")
 
-// applyEdits follows each rewind.
-func (c *requestGroup) applyEdits(ctx context.Context) error {
-	if len(c.trial.Edits) == 0 {
+func (c *requestGroup) edit(ctx context.Context, edits []capture.Edit) error {
+	if len(edits) == 0 {
 		return nil
 	}
 	rows, err := c.x.Pins.Rows(ctx)
 	if err == nil {
-		err = rows.Apply(ctx, c.trial.Edits...)
+		err = rows.Apply(ctx, edits...)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errEdit, err)
@@ -156,7 +156,7 @@ func (r *trialRunner) play(ctx context.Context, t compete.Trial, send func(*requ
 		return compete.Result{}, err
 	}
 	played, err := c.endTrial(ctx)
-	played.Answers = answers
+	played.Answers, played.Wait = answers, c.askedWait
 	return played, errors.Join(err, r.x.Keeper.Revive(ctx)) // a made-up value may have ended a process
 }
 
@@ -190,7 +190,13 @@ func (c *requestGroup) sendInTurn(ctx context.Context) (answers []serial.Answer)
 		if n < t.Fill && !t.Duplicate {
 			c.renewFirst()
 		}
-		answer := c.answerTo(request, c.send(ctx, request))
+		play := c.send(ctx, request)
+		if play.Answer.Status == http.StatusTooManyRequests && len(t.AfterWait) > 0 {
+			_ = c.edit(ctx, t.AfterWait) // then the 429 stays
+			play, t.AfterWait = c.send(ctx, request), nil
+		}
+		c.askedWait = play.AskedWait()
+		answer := c.answerTo(request, play)
 		answers = append(answers, answer)
 		if t.AwaitJobs {
 			c.x.Jobs.WorkOff(ctx)

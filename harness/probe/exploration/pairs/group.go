@@ -117,7 +117,7 @@ func (c *requestGroup) renewTokens(ctx context.Context) error {
 func (c *requestGroup) begin(ctx context.Context) (explore.Case, error) {
 	err := c.x.Ops.Begin(ctx, operation.Together, c.newKeys)
 	if err == nil {
-		err = c.applyEdits(ctx)
+		err = c.edit(ctx, c.trial.Edits)
 	}
 	if err != nil {
 		return explore.Case{}, err

@@ -2,6 +2,7 @@ package pairs
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/serial"
@@ -50,6 +51,8 @@ type requestGroup struct {
 
 	trial  compete.Trial   // that is being played; zero outside the stage compete
 	edited compete.Changes // by the edits of a race. Its findings begin from these rows
+
+	askedWait time.Duration // by the last answer of a trial
 
 	raced       bool     // the serial orders belong to an earlier race
 	racedInJobs []string // the totals that races of jobs have compared

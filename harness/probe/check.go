@@ -64,6 +64,10 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	l.MayDecide = t.Short && t.Searches && !t.All && len(of.Accept) == 0 && !t.Route.MayRepeat
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q result.Question) {
+		if kind == preflight.Fails && q.Kind == result.UndeclaredCall { // all else may follow from an invented answer
+			d := out.Doubts().Without(func(earlier result.Question) bool { return earlier.Kind != q.Kind })
+			out.Open, out.Questions, out.Suspected, out.Suspicions = d.Open, d.Questions, nil, nil
+		}
 		out.Ask(service.Redact(of, q))
 		fits = fits && kind != preflight.Fails
 	}

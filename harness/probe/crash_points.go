@@ -92,12 +92,17 @@ func (t *Test) crash(ctx context.Context, turn Turn, o crashes.Options, reproduc
 	if err != nil {
 		return out, err
 	}
-	result, err := crashes.New(x).Crash(ctx, o)
+	points := crashes.New(x)
+	result, err := points.Crash(ctx, o)
+	onlyInside := len(x.NoSteps()) > 0 // each write has failed, and a kill would find no step
+	if o.Replayed {
+		out.Gaps = service.Redact(t.Target, points.Gaps())
+	}
 	err = errors.Join(err, clean())
 	if combined.Whole(turn.StageName) == CrashPoints {
 		news := calibration.OfPoints(result)
 		turn.Learn(news)
-		if turn.StageName == t.lastCrashes() || result.Violating > 0 {
+		if turn.StageName == t.lastCrashes() || onlyInside || result.Violating > 0 {
 			out.tickFailures(result, turn.Known.With(news), t.usage(turn.Known).Totals)
 		}
 	}

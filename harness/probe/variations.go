@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"errors"
+	"iter"
 	"os"
 	"slices"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe/variation"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -22,7 +24,7 @@ const Variations = "variations"
 var variationsProbe = Probe{Kind: combined.Variations, Plan: planVariations, Judge: judgeVariations}
 
 func planVariations(t *Test) ([]Stage, error) {
-	if !t.Target.Running() && !variation.Applies(t.Target) && variation.NumberAsKey(t.Target) == "" {
+	if id, _ := variation.SharedID(t.Target); !t.Target.Running() && !variation.Applies(t.Target) && id == "" {
 		return nil, nil
 	}
 	stage := Stage{Name: Variations, Demand: SendsFew, Run: t.tryVariations, LeftOut: t.whyNotStarted()}
@@ -38,7 +40,11 @@ func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
 	}
 	dir, traffic := turn.Dir, turn.Traffic(t.Seed-1)
 	var out Outcome
-	facts, err := variation.Run(ctx, turn.Pool, traffic, !traffic.Own && turn.Covered)
+	var others iter.Seq[target.Target]
+	if t.Route.Another != nil {
+		others = t.Route.Another.Ways
+	}
+	facts, err := variation.Run(ctx, turn.Pool, traffic, others, !traffic.Own && turn.Covered)
 	var varied verdict.Variations
 	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
 		varied = variation.Judge(*facts)

@@ -36,8 +36,7 @@ func (s *Set) Assumed() (lines []string) {
 		if _, isBroker := n.Store.(Broker); len(servers) < 2 || isBroker {
 			continue
 		}
-		lines = append(lines, fmt.Sprintf("%s are one %s. If one is a read replica, a key that is looked up there may be missing",
-			strings.Join(servers, " and "), n.Driver.Title))
+		lines = append(lines, fmt.Sprintf("%s are one %s", strings.Join(servers, " and "), n.Driver.Title))
 	}
 	return lines
 }

@@ -13,6 +13,12 @@ import (
 
 // A store may have these capabilities, and those of Broker, Rewinder, step.LockWatcher and capture.Source. See Having.
 
+// Lagger can answer as a read replica does that lags.
+type Lagger interface {
+	// Remember keeps the present data readable until forget is called. lag names the addresses that show them from now on.
+	Remember(context.Context) (lag func(addresses ...string), forget func(), _ error)
+}
+
 // Logger lists its changes by itself.
 type Logger interface {
 	// Changes returns what was committed since the last call, each change once.

@@ -7,6 +7,14 @@ import (
 	"strings"
 )
 
+// Dialled is the address of a guest, and "" for any other client.
+func (c *Conn) Dialled() string {
+	if c.Guest == nil {
+		return ""
+	}
+	return c.Guest.Addr
+}
+
 // Guest is a client that has dialled an address of its own, with the user, the password and the database that it has
 // there. A proxy accepts any log-in of a guest, and logs in to the server by itself.
 type Guest struct {

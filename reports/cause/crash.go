@@ -33,6 +33,7 @@ const (
 	queueLast      = "Queue the job after the commit, and again if a retry finds its work undone. Or let the job fail until it finds the rows."
 	answerDoubt    = "An error does not mean that nothing was committed. Answer 5xx for an error of the database."
 	repeatSafely   = "A write without an answer may have taken effect. Give it an id by which its store or its receiver knows a repetition, or turn the client's retries off."
+	readPrimary    = "Look for the key at the address where it is written, or let a unique index refuse the second row."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
@@ -45,6 +46,9 @@ const duringStep = "cut-in-flight"
 func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	if point.Fault == failingWrite {
 		return ofFailingWrite(point)
+	}
+	if point.Fault == schedule.ReplicaLags {
+		return ofLag(steps, point)
 	}
 	t := newTrace(false)
 	for i, step := range steps {
@@ -96,6 +100,19 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	}
 	for _, a := range slices.Concat(lost[:min(len(lost), 1)], missing[:min(len(missing), 1)], durable[max(len(durable)-1, 0):]) {
 		c.addPlace(a.number, a.Step)
+	}
+	return c
+}
+
+func ofLag(steps []schedule.Step, p schedule.CrashPoint) (c Cause) {
+	if len(p.Outcome.Violated) == 0 {
+		return c
+	}
+	c.Conclusion, c.Advice = "The retry read from a replica that did not have the first request yet.", readPrimary
+	for i, step := range steps {
+		if step.Kind == schedule.Statement && !step.Writes && !step.InTransaction {
+			c.addPlace(i+1, step)
+		}
 	}
 	return c
 }

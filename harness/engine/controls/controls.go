@@ -58,7 +58,8 @@ type Request struct {
 	Body string
 	Send func(context.Context) (status int, answer []byte, err error)
 
-	OtherRoutes bool // see operation.Sent
+	OtherRoutes bool    // see operation.Sent
+	headers     *string // of the last answer; nil if Send does not tell
 }
 
 // Prepare makes the n-th request of the controls, under a new key. Its kind is Fresh, Refusal, Keyless or Other.

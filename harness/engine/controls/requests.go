@@ -35,8 +35,10 @@ func at(c *service.Client, asked Asked, user target.Account) Prepare {
 			}}, err
 		}
 		filled := endpoint.Render(body, target.Values{Key: key, Saved: c.Bed.Saved(endpoint.Sender(key, user.ID))})
-		return Request{Key: key, Path: filled.Path, Body: string(filled.Body), Send: func(ctx context.Context) (int, []byte, error) {
+		headers := new(string)
+		return Request{Key: key, Path: filled.Path, Body: string(filled.Body), headers: headers, Send: func(ctx context.Context) (int, []byte, error) {
 			a, err := c.AskAs(ctx, urls[n%len(urls)], endpoint, body, user, key, sent)
+			*headers = a.HeaderText()
 			return a.Status, a.Body, err
 		}}, err
 	}

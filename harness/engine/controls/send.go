@@ -71,6 +71,9 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 // describe makes a control of the window of a request.
 func (r Request) describe(w effect.Window, kind effect.Kind, status int, answer []byte) effect.Window {
 	w.Kind, w.Key, w.Path, w.Request, w.Status, w.Answer = kind, r.Key, r.Path, r.Body, status, string(answer)
+	if r.headers != nil {
+		w.Hashed = effect.HashesOf(*r.headers, w.Changes)
+	}
 	return w
 }
 

@@ -101,6 +101,7 @@ func (g *stepGate) pass(ctx context.Context, s *step.Step) {
 // Ended tells the schedule how a step ended.
 func (g *stepGate) Ended(s *step.Step, o step.Outcome) {
 	g.process.writes.Load().note(s, o)
+	g.stage.addresses.note(s, o)
 	if s.Interpreted != nil {
 		g.endInterpreted(s, o)
 		return

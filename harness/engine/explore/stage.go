@@ -52,6 +52,8 @@ type Stage struct {
 	tallies []string // see KeepTallies
 	locking sync.Map // has each *Job that WritesExpiringKey
 
+	addresses addressUses
+
 	lines *SourceLines // nil if findings get no source lines
 
 	interpreter  atomic.Pointer[step.Interpreter] // nil while the actors use no store that needs one

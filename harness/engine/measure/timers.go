@@ -32,14 +32,23 @@ func FireTimers(ctx context.Context, r operation.Runner) (unfired []string) {
 	return testbed.Preloads(r.Testbed()).Fire(ctx, sites)
 }
 
-// AwaitTimers follows the operations that have made some changes. It makes their rows as old as the longest timer of the
-// project, fires those timers, lets real time pass, and returns what has changed in each part of it.
-func AwaitTimers(
-	ctx context.Context, r operation.Runner, sent effect.Window, controls *effect.Model, atLeast time.Duration,
-) (windows []effect.Window, watched time.Duration) {
-	if _, longest := Timers(r).LongerThan(ticksByItself); longest > 0 && r.Observer().MayBackdate() {
-		r.Observer().Backdate(ctx, controls.Claims(sent, longest.Round(time.Second)))
+// AgeRows makes the rows that some operations have written older by a time. A second call makes them older still.
+func AgeRows(ctx context.Context, r operation.Runner, sent *effect.Window, controls *effect.Model, by time.Duration) {
+	if by > 0 && r.Observer().MayBackdate() {
+		claims := controls.Claims(*sent, by.Round(time.Second))
+		r.Observer().Backdate(ctx, claims)
+		sent.Ended = append(sent.Ended, claims...)
 	}
+}
+
+// LongestFired is the length of the longest timer that FireTimers fires; 0 for none.
+func LongestFired(r operation.Runner) time.Duration {
+	_, longest := Timers(r).LongerThan(ticksByItself)
+	return longest
+}
+
+// AwaitTimers fires the timers of the project, lets real time pass, and returns what has changed in each part of it.
+func AwaitTimers(ctx context.Context, r operation.Runner, atLeast time.Duration) (windows []effect.Window, watched time.Duration) {
 	for _, site := range FireTimers(ctx, r) {
 		r.Observer().Missing("the test could not fire the timer at " + site + ". Shorten it to 2 s with --env, or write untested: [timer]")
 	}

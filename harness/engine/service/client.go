@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -123,7 +124,7 @@ type Answer struct {
 	Reading  contract.Reading
 
 	secrets    *redact.Redactor // may be nil
-	retryAfter string
+	header     http.Header      // may be nil
 	withCookie bool // its request had one
 }
 
@@ -131,7 +132,14 @@ type Answer struct {
 func (a Answer) Fits(row contract.Promise) bool { return row.Accepts(a.Received.Status, a.Reading) }
 
 // SaysToWait reports whether the client is told to come again later.
-func (a Answer) SaysToWait() bool { return a.Status == http.StatusTooManyRequests || a.retryAfter != "" }
+func (a Answer) SaysToWait() bool {
+	return a.Status == http.StatusTooManyRequests || a.header.Get("Retry-After") != ""
+}
+
+// HeaderText has the values of all its headers. They may be secrets.
+func (a Answer) HeaderText() string {
+	return strings.Join(slices.Concat(slices.Collect(maps.Values(a.header))...), "\n")
+}
 
 // Ask sends one request under a key.
 func (r *Client) Ask(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key string) (Answer, error) {
@@ -209,7 +217,7 @@ func (r *Client) send(ctx context.Context, method, url string, body []byte, head
 	}
 	gaveUp := throttle.At(ctx, r.gaugeOf(url), func() (bool, string) {
 		a, err = r.sendOnce(ctx, method, url, body, headers)
-		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.retryAfter
+		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.header.Get("Retry-After")
 	})
 	if limit := (throttle.Error{}); errors.As(gaveUp, &limit) {
 		r.limit.Store(&limit)
@@ -261,7 +269,7 @@ func (r *Client) sendOnce(ctx context.Context, method, url string, body []byte, 
 	}
 	return Answer{
 		Status: read.Status, Marked: received.Marked, Body: got, Received: received, Reading: read,
-		secrets: r.Target.Redactor(), retryAfter: resp.Header.Get("Retry-After"), withCookie: headers.Get("Cookie") != "",
+		secrets: r.Target.Redactor(), header: resp.Header, withCookie: headers.Get("Cookie") != "",
 	}, err
 }
 

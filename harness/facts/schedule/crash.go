@@ -11,6 +11,9 @@ import (
 // SlowStep is the fault of a point that breaks nothing: the jobs that are queued so far run before the step.
 const SlowStep = "slow-step"
 
+// ReplicaLags is the fault of a point whose request reads, at each read replica, the data from before the last one.
+const ReplicaLags = "replica-lags"
+
 // CrashPoint is one fault at one step, and its outcome.
 type CrashPoint struct {
 	Step    int     `json:"step"` // of the first actor, from 1

@@ -221,7 +221,7 @@ func (s Stage) judge(o result.Outcome, accepted []result.Accepted) StageVerdict 
 	}
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
-		weighed := result.Terms{Accept: accepted, Warns: s.Warns, AnyTrigger: v.Kind == Run}.Weigh(f.Violation, s.Name)
+		weighed := result.Terms{Accept: accepted, Warns: s.Warns, AnyTrigger: s.Run != nil && len(s.Run.Faults) > 0}.Weigh(f.Violation, s.Name)
 		f.Stage, f.Accepted, f.Warning, f.AnyTrigger = weighed.Stage, weighed.Accepted, weighed.Warning, weighed.AnyTrigger
 		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = result.AddQuestions(v.Questions, askAboutDraftedRows(f))

@@ -30,6 +30,7 @@ const (
 	Overlap    Kind = "overlap"
 	File       Kind = "file"
 	OneProcess Kind = "one-process"
+	Replica    Kind = "replica"
 )
 
 // Execution is what the stages have seen one execution do.

@@ -23,6 +23,7 @@ const (
 	Overwritten   Obstacle = "overwritten"
 	UnprovenTotal Obstacle = "unproven-total"
 	FailedTrial   Obstacle = "failed-trial"
+	CannotLag     Obstacle = "cannot-lag"
 
 	RefusedAtLimit    Obstacle = "refused-at-limit"
 	UnfinishedAtLimit Obstacle = "unfinished-at-limit"
@@ -72,6 +73,11 @@ var gaps = map[Obstacle]Duty{
 	FailedTrial: {
 		Kind: Pair, Stage: "compete", Text: "the jobs of two different requests at once",
 		Why: "a request failed that had succeeded from the same data; read the log of the service, and test again",
+	},
+	CannotLag: {
+		Kind: Replica, Stage: "fail-open", Text: "a retry that reads older data at",
+		Why: "only a replica of PostgreSQL can be made to lag. The service only reads at that address, also what it has just written " +
+			"elsewhere; look for the key where it is written",
 	},
 	RefusedAtLimit: {
 		Kind: Limit, Stage: "compete", Text: "to confirm that a duplicate at a limit gets",

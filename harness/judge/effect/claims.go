@@ -1,7 +1,7 @@
 package effect
 
 import (
-"encoding/json"
+	"encoding/json"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/delta"

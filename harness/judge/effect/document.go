@@ -23,6 +23,7 @@ type document struct {
 	flat     values
 	members  map[string][]path
 	digests  map[string]bool // see hasDigest
+	hashed   []string        // see Window.Hashed
 	split    *document       // see parts
 	searches int
 	suffixes *suffixarray.Index
@@ -105,7 +106,24 @@ func isDocument(member delta.Node, document any) bool {
 var hashes = []crypto.Hash{crypto.MD5, crypto.SHA1, crypto.SHA256, crypto.SHA512}
 
 // tells reports whether an answer has a value, or the token whose hash that value is.
-func (d *document) tells(value string) bool { return d.mentions(value) || d.hasDigest(value) }
+func (d *document) tells(value string) bool {
+	return d.mentions(value) || d.hasDigest(value) || slices.Contains(d.hashed, value)
+}
+
+// HashesOf lists the values that some changes have written, and that are the hash of a word in a text. A header may hold
+// a secret, so no window keeps it.
+func HashesOf(text string, changes []Change) (found []string) {
+	words, _ := json.Marshal(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \n;,=/?&\"", r) })) // any texts can be
+	told := document{text: string(words)}
+	for _, c := range changes {
+		for _, u := range delta.Of(c.Old, c.New) {
+			if told.hasDigest(u.New) {
+				addLine(&found, u.New)
+			}
+		}
+	}
+	return found
+}
 
 func (d *document) hasDigest(value string) bool {
 	if len(value) < crypto.MD5.Size() { // no hash is shorter

@@ -58,6 +58,10 @@ type Window struct {
 	Successes []string  `json:"successes,omitempty"` // of a tested window: the bodies of such answers
 	End       time.Time `json:"end"`
 	Operations
+
+	// Hashed are the values among the changes whose originals only a header of the answer has told.
+	Hashed []string `json:"hashed,omitempty"`
+
 	Changes []Change `json:"changes"`
 
 	// Of a schedule or a crash point: the tables that the steps of the service read.

@@ -90,7 +90,7 @@ func (mt *meter) measure(w *Window, changes []Change) *measured {
 		Window: w, names: mt.names, now: newClock(mt.started, w.End),
 		tallies: map[aspect]*tally{}, postings: map[posting]int{}, unattributed: map[Place]bool{},
 	}
-	out.request.text, out.answer.text = w.Request, w.Answer
+	out.request.text, out.answer.text, out.answer.hashed = w.Request, w.Answer, w.Hashed
 	changes = mt.setAsideSessions(out, mt.setAsideJobRecords(out, changes))
 	out.kept = changes
 	e := measurement{

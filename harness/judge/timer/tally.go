@@ -104,6 +104,23 @@ func (t *tally) carries(amounts []float64) bool {
 	return holders > 1
 }
 
+// namesTwice reports whether two new rows have an id in the same column.
+func (t *tally) namesTwice(id string) bool {
+	seen := map[delta.Path]bool{}
+	for _, c := range t.changes {
+		for at, value := range delta.Flatten(c.New) {
+			if c.Old != nil || value != id {
+				continue
+			}
+			if seen[at] {
+				return true
+			}
+			seen[at] = true
+		}
+	}
+	return false
+}
+
 func (t *tally) entry(account result.Account) result.Entry {
 	return result.Entry{Place: t.place.String(), Account: account, Why: "a timer changes it", Changes: len(t.changes)}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/decide"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
@@ -93,7 +94,29 @@ func (f Facts) isDeclared(t *tally) bool {
 	return t.place.In(slices.Concat(file.Once, file.OnceCalls, file.Counted))
 }
 
-func (f Facts) isWork(t *tally) bool { return f.isDeclared(t) || t.carries(f.amounts()) }
+func (f Facts) isWork(t *tally) bool {
+	return f.isDeclared(t) || t.carries(f.amounts()) || f.finishesRowTwice(t)
+}
+
+// finishesRowTwice reports whether new rows name a row to which the timer gives a new state, and two processes have both
+// written that state. A note of an attempt would stand beside a write that only one of them makes.
+func (f Facts) finishesRowTwice(t *tally) bool {
+	isState := func(d delta.Delta) bool { return delta.Parse(d.New).N == nil }
+	for _, w := range f.Single {
+		for _, c := range w.Changes {
+			if c.Old == nil || c.New == nil || c.Table == t.place.Table || !slices.ContainsFunc(delta.Of(c.Old, c.New), isState) {
+				continue
+			}
+			writesIt := func(w Write) bool {
+				return strings.Contains(w.Text, c.Table) && !strings.Contains(w.Text, t.place.Table)
+			}
+			if t.namesTwice(strings.Trim(c.Row, `"`)) && slices.ContainsFunc(f.Shared, writesIt) {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // tookMore reports whether the usual processes have changed more of the existing rows. Each may have taken its own
 // part of a backlog.

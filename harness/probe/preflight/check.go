@@ -91,7 +91,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		state = pool.Working
 		c.noteCalibration()
 	}
-	if err == nil && !c.failed && c.tryUnreadable(ctx) {
+	if err == nil && (!c.failed || c.decided || c.invented.savesOnlyKey) && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
 	if err == nil && !c.failed && c.trials != nil {

@@ -31,6 +31,8 @@ type invented struct {
 	calls       []string        // of fresh requests
 	tables      map[string]bool // that these change
 	worksBeside bool            // see effect.Model.WorksBesideCalls
+
+	savesOnlyKey bool // an invented answer may be why
 }
 
 func inventedIn(o *observe.Observer) invented {
@@ -44,6 +46,7 @@ func inventedIn(o *observe.Observer) invented {
 	}
 	found.calls = slices.DeleteFunc(slices.Clone(facts.Declared.UndeclaredCalls), func(call string) bool { return !found.tables[call] })
 	found.worksBeside = len(found.calls) > 0 && o.Model().WorksBesideCalls()
+	found.savesOnlyKey = len(found.calls) > 0 && o.Model().OnlyKeyIn() != ""
 	return found
 }
 
@@ -67,8 +70,8 @@ func (r reaction) named() []string {
 // reactsWithin bounds a request whose service may repeat its call for ever.
 const reactsWithin = 5 * time.Second
 
-// tryUnreadable asks for real answers if the service reads the invented ones. If it
-// reads them, the experiment may have left work half done, so the testbed is of no further use.
+// tryUnreadable ends the test if the service reads the invented answers, since those would decide its verdict. If it
+// only parses them, the experiment may have left work half done, so the testbed is of no further use.
 func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	if len(c.invented.calls) == 0 {
 		return false
@@ -81,9 +84,9 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	}
 	for _, host := range hostsOf(c.invented.calls) {
 		q := result.Question{Kind: result.UndeclaredCall, Place: host, Owner: host, Example: doubt.logged, Text: fmt.Sprintf(
-			"The service reads the {} with which the test answers for %s. It then %s, so its work may be untested. %s",
+			"The service reads the {} with which the test answers for %s. It then %s, so no verdict would be about its real work. %s",
 			host, doubt.then, offerAnswers(host, c.invented.calls, usual.named()))}
-		c.ask(CheckNote{Unjudged, strings.TrimSpace("calls: " + q.Text + " " + q.Example)}, q)
+		c.ask(CheckNote{Fails, strings.TrimSpace("calls: " + q.Text + " " + q.Example)}, q)
 	}
 	return true
 }

@@ -22,7 +22,8 @@ type Facts struct {
 	Left     int               `json:"left,omitempty"`    // values that were not varied
 	NoWork   bool              `json:"no_work,omitempty"` // the controls showed no work, so nothing was tried
 
-	Number      string `json:"number,omitempty"`       // see NumberAsKey
+	Number      string `json:"number,omitempty"`       // see SharedID
+	OfMail      bool   `json:"of_mail,omitempty"`      // the same
 	OnlySenders bool   `json:"only_senders,omitempty"` // the request has no other key, so no contract says how it is compared
 }
 
@@ -32,7 +33,7 @@ func Judge(f Facts) verdict.Variations {
 	j := judge{work: learnWork(controls), contract: f.Contract, oneUser: f.OneUser, tried: f.Tried, onlySenders: f.OnlySenders}
 	result := j.result()
 	if f.Number != "" {
-		j.askAboutSenders(&result, f.Number)
+		j.askAboutSenders(&result, f.Number, f.OfMail)
 	}
 	result.Open = append(result.Open, f.Effects.Missing...)
 	result.Ledger = invariant.JudgeEffects(controls.Controls()).Ledger

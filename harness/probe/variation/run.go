@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"iter"
 	"slices"
 	"time"
 
@@ -28,8 +29,9 @@ func Applies(t target.Target) bool {
 }
 
 // Run tries each variation of the request to the main endpoint, on a testbed of a pool. oldKeys says that another probe
-// repeats old keys, so that this one need not do so where that is slow. The facts are nil if no testbed has opened.
-func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) (f *Facts, err error) {
+// repeats old keys, so that this one need not do so where that is slow. others are the further recorded
+// requests of the route, or nil. The facts are nil if no testbed has opened.
+func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, others iter.Seq[target.Target], oldKeys bool) (f *Facts, err error) {
 	hideVariants(traffic.Target)
 	if traffic.Target, err = traffic.Target.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return nil, err
@@ -39,7 +41,7 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	if err != nil {
 		return nil, err
 	}
-	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys}
+	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys, recorded: recordedValues(others)}
 	r.ops.Configure(operation.Options{Plain: func(int) operation.Operation { return r.plain() }})
 	if s.Used && !s.Reloaded {
 		r.earlier = s.Observer.Facts().Controls
@@ -47,14 +49,16 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
 	r.judge = judge{work: learnWork(s.Observer.Model()), contract: r.Contract}
 	f = &Facts{Contract: r.Contract, OneUser: len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0, NoWork: len(r.judge.work.usual) == 0}
-	f.Number = NumberAsKey(r.Target)
+	f.Number, f.OfMail = SharedID(r.Target)
 	if !f.NoWork && len(s.Observer.Facts().Missing) == 0 {
 		r.Patience = patience
 		if Applies(r.Target) {
 			f.Left, err = r.tryAll(ctx)
-		} else {
-			f.OnlySenders = true
-			f.Left, err = r.trySenders(ctx, s.Accounts.Users)
+		}
+		if f.OnlySenders = !Applies(r.Target); err == nil && (f.OnlySenders || f.Number != "" && len(r.recorded) > 0) {
+			var left int
+			left, err = r.trySenders(ctx, s.Accounts.Users)
+			f.Left = max(f.Left, left)
 		}
 		if !target.UsesChoices(r.Target) {
 			measure.CheckQuota(ctx, r.ops, r.plain(), r.plain())

@@ -78,4 +78,6 @@ type runner struct {
 	judge    judge
 	earlier  []effect.Window // the controls of the check, if the testbed may still have their keys
 	hurried  bool            // it repeats its first requests only if no work follows their answers
+
+	recorded map[string][]string // see recordedValues
 }

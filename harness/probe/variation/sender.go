@@ -3,64 +3,92 @@ package variation
 import (
 	"context"
 	"fmt"
+	"iter"
 	"maps"
+	"net/mail"
 	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/delta"
+	values "github.com/idemstorm/idemstorm/harness/facts/request"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// A number that acts as the key may be unique only for one sender: two chats each have a message 7. This file sends a
-// used number with each other value that could name a sender. No experiment shows who hands out the numbers, so a
-// request that is dropped leads to a question.
+// An id that acts as the key may be unique only for one sender or recipient: two chats each have a message 7, and one
+// mail reaches two mailboxes with its Message-ID. This file sends a used id with each other value that could name such
+// a party. No experiment shows who hands out the ids, so a request that is dropped leads to a question.
 
 // otherSender is how untested names that question.
 const otherSender = "other-sender"
 
-// NumberAsKey names the plain number in the body by which the operations of a target are known, such as "the member
-// message_id". It is "" if there is none, or if the target file needs no verdict on other senders. A signed event is
-// left alone, since its provider may never send one that the test has put together.
-func NumberAsKey(t target.Target) string {
+// SharedID names the plain number or the id of a mail in the body, by which the operations of a target are known, such
+// as "the member message_id". It is "" if there is none, or if the target file needs no verdict on other senders. A
+// signed event is left alone, since its provider may never send one that the test has put together.
+func SharedID(t target.Target) (name string, ofMail bool) {
 	isOutOfReach := t.Running() || t.Consumes() || t.Webhook.Active() || t.Deliveries() != nil
 	if isOutOfReach || slices.Contains(t.Untested, otherSender) {
-		return ""
+		return "", false
 	}
+	mayBeShared := func(id string) bool { return isDigits(id) || isAddress(id) }
 	e, _ := t.Endpoint(contract.ServiceRoute)
 	switch {
-	case t.Key.In == target.KeyInBody && isDigits(t.Key.Value):
-		return "the member " + t.Key.Name
-	case t.Key.In == target.KeyInForm && isDigits(t.Key.Value):
-		return "the field " + t.Key.Name
+	case t.Key.In == target.KeyInBody && mayBeShared(t.Key.Value):
+		return "the member " + t.Key.Name, isAddress(t.Key.Value)
+	case t.Key.In == target.KeyInForm && mayBeShared(t.Key.Value):
+		return "the field " + t.Key.Name, isAddress(t.Key.Value)
 	case e == nil || t.Key.In != target.KeyInNone || e.UsesPosition() || len(t.Steps(target.SetupForKey)) > 0:
-		return ""
+		return "", false
 	}
 	generated := generatedParts(t, e)
-	if len(generated) == 0 || slices.ContainsFunc(generated, func(p part) bool { return p.in != inBody || !isDigits(p.value) }) {
-		return ""
+	isID := func(p part) bool { return isDigits(p.value) || isAddress(p.value) && p.value[0] == '<' } // a bare one is a new user's
+	if len(generated) == 0 || slices.ContainsFunc(generated, func(p part) bool { return p.in != inBody || !isID(p) }) {
+		return "", false
 	}
-	return generated[0].name
+	return generated[0].name, isAddress(generated[0].value)
+}
+
+// isAddress is true for a mailbox, and for a Message-ID.
+func isAddress(text string) bool {
+	_, err := mail.ParseAddress(text)
+	return err == nil
 }
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
 
 // generatedParts lists the values that tell one operation from the next.
 func generatedParts(t target.Target, e *target.Endpoint) (generated []part) {
-	under := func(key string) []part {
-		filled, header := t.Sent(e, target.Usual, key, target.Values{Key: key, Alike: true}, nil)
-		return request{filled.Path, header, string(filled.Body)}.parts()
-	}
-	others := under("another key")
-	for i, p := range under("one key") {
+	others := partsUnder(t, e, "another")
+	for i, p := range partsUnder(t, e, "one") {
 		if i >= len(others) || others[i].value != p.value {
 			generated = append(generated, p)
 		}
 	}
 	return generated
+}
+
+func partsUnder(t target.Target, e *target.Endpoint, key string) []part {
+	filled, header := t.Sent(e, target.Usual, key, target.Values{Key: key, Alike: true}, nil)
+	return request{filled.Path, header, string(filled.Body)}.parts()
+}
+
+// recordedValues has the values of some further requests to a route, by the names of their parts. others may be nil.
+func recordedValues(others iter.Seq[target.Target]) map[string][]string {
+	found := map[string][]string{}
+	if others == nil {
+		return found
+	}
+	for t := range others {
+		e, _ := t.Endpoint(contract.ServiceRoute)
+		for _, p := range partsUnder(t, e, "one") {
+			found[p.name] = schedule.AddNew(found[p.name], p.value)
+		}
+	}
+	return found
 }
 
 // mayNameSender is false for a sentence, a flag, a price and a date.
@@ -70,21 +98,31 @@ func mayNameSender(value string) bool {
 	return len(strings.Fields(value)) == 1 && value != "true" && value != "false" && !isFraction && !isDate
 }
 
-// planSenders lists the variations of a request that may give it another sender.
+// planSenders lists the variations of a request that may give it another sender or recipient. A service may refuse a
+// made-up one, so those of the recording come first.
 func (r *runner) planSenders(users []target.Account) (list []variation, left int) {
+	const mostRecorded = 3 // for each part
 	key := r.Target.Key.NewKey()
 	usual, generated := r.render(key, key), generatedParts(r.Target, r.endpoint)
+	_, ofMail := SharedID(r.Target)
 	if len(users) > 1 && !maps.Equal(users[0].Headers, users[1].Headers) {
 		list = append(list, variation{Name: secondUser, pair: sendAs(users[1])})
 	}
 	for i, p := range usual.parts() {
 		isKey := slices.ContainsFunc(generated, func(g part) bool { return g.name == p.name })
-		switch {
-		case isKey || !p.mayVary() || !mayNameSender(p.value):
-		case len(list) == mostValues:
-			left++
-		default:
-			list = append(list, variation{In: p.in, Name: p.name, pair: varyPart(i, withNearest)})
+		if isKey || !p.mayVary() || !mayNameSender(p.value) || ofMail && !isAddress(p.value) {
+			continue
+		}
+		recorded := slices.DeleteFunc(slices.Clone(r.recorded[p.name]), func(value string) bool { return value == p.value })
+		if len(recorded) == 0 {
+			recorded = []string{values.Nearest(p.value)}
+		}
+		for _, other := range recorded[:min(len(recorded), mostRecorded)] {
+			if len(list) == mostValues {
+				left++
+				continue
+			}
+			list = append(list, variation{In: p.in, Name: p.name, pair: varyPart(i, func(own string) (string, string) { return own, other })})
 		}
 	}
 	return list, left
@@ -120,7 +158,7 @@ func (r *runner) trySenders(ctx context.Context, users []target.Account) (left i
 
 // askAboutSenders asks about the senders whose request was dropped under a used number. If the service executes any of
 // them, its key has more than the number.
-func (j judge) askAboutSenders(r *verdict.Variations, number string) {
+func (j judge) askAboutSenders(r *verdict.Variations, number string, ofMail bool) {
 	var dropped, unknown []string
 	status := 0
 	for _, v := range j.tried {
@@ -128,7 +166,7 @@ func (j judge) askAboutSenders(r *verdict.Variations, number string) {
 			continue
 		}
 		t := v.Experiments[0]
-		if v.Name != secondUser && (!mayNameSender(t.First.Value) || len(t.First.Value) > longText) {
+		if v.Name != secondUser && (!mayNameSender(t.First.Value) || len(t.First.Value) > longText || ofMail && !isAddress(t.First.Value)) {
 			continue
 		}
 		switch j.usual(v) {
@@ -146,7 +184,7 @@ func (j judge) askAboutSenders(r *verdict.Variations, number string) {
 		d := verdict.Ask(aboutDropped(number, dropped, status)).Add(verdict.Doubts{Open: r.Open, Questions: r.Questions})
 		r.Open, r.Questions = d.Open, d.Questions
 	} else if len(unknown) > 0 {
-		r.NotChecked = append(r.NotChecked, fmt.Sprintf("whether another sender may use the same number in %s. "+
+		r.NotChecked = append(r.NotChecked, fmt.Sprintf("whether another sender may use the same id in %s. "+
 			"The service does no work for a made-up value in %s", number, someOf(unknown)))
 	}
 }
@@ -154,10 +192,10 @@ func (j judge) askAboutSenders(r *verdict.Variations, number string) {
 func aboutDropped(number string, dropped []string, status int) result.Question {
 	return result.Question{
 		Kind: result.NarrowKey,
-		Text: fmt.Sprintf("A request with a used number in %s was answered %d and dropped, although it differed in %s. "+
-			"With a new number it is executed. If each sender counts for itself, the work of the second sender is lost: "+
-			"make the sender a part of the unique key.", number, status, someOf(dropped)),
-		Fixes: []result.Fix{{If: "no two senders can have the same number", Field: result.FieldUntested, Value: otherSender, List: true}},
+		Text: fmt.Sprintf("A request with a used id in %s was answered %d and dropped, although it differed in %s. "+
+			"With a new id it is executed. If two senders or recipients can have one id, the work of the second is lost: "+
+			"make that party a part of the unique key.", number, status, someOf(dropped)),
+		Fixes: []result.Fix{{If: "no two of them can have the same id", Field: result.FieldUntested, Value: otherSender, List: true}},
 	}
 }
 

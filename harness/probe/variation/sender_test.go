@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-func TestOnlyAPlainNumberInTheBodyIsSentWithOtherSenders(t *testing.T) {
+func TestOnlyAPlainNumberOrTheIDOfAMailIsSentWithOtherSenders(t *testing.T) {
 	const (
 		keyless  = "key: {in: none}\n"
 		numbered = `request: {path: /bot, body: '{"id": {{number:100000000-999999999}}, "n": {{number:1-9}}}'}` + "\n"
@@ -18,16 +18,18 @@ func TestOnlyAPlainNumberInTheBodyIsSentWithOtherSenders(t *testing.T) {
 	for lines, want := range map[string]string{
 		keyless + numbered: "the member id",
 		numbered:           "",
-		keyless + numbered + "untested: [other-sender]":                                "",
-		keyless + `request: {path: /bot, body: '{"id": "{{unique}}"}'}`:                "",
-		keyless + `request: {path: '/bot/{{number:100000000-999999999}}', body: '{}'}`: "",
-		"request: {path: /bot, body: '{}'}\nkey: {in: body, name: id, value: '7'}":     "the member id",
+		keyless + numbered + "untested: [other-sender]":                                    "",
+		keyless + `request: {path: /bot, body: '{"id": "{{unique}}"}'}`:                    "",
+		keyless + `request: {path: '/bot/{{number:100000000-999999999}}', body: '{}'}`:     "",
+		"request: {path: /bot, body: '{}'}\nkey: {in: body, name: id, value: '7'}":         "the member id",
+		keyless + `request: {path: /inbox, body: '{"id": "<{{unique}}@sender.example>"}'}`: "the member id",
+		keyless + `request: {path: /users, body: '{"id": "{{unique}}@sender.example"}'}`:   "",
 	} {
 		parsed, err := target.Parse("idemstorm.yaml", fmt.Appendf(nil, "version: %d\nstart: {command: [serve]}\n%s", target.Version, lines))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := NumberAsKey(parsed); got != want {
+		if got, _ := SharedID(parsed); got != want {
 			t.Errorf("%s: %q, want %q", lines, got, want)
 		}
 	}

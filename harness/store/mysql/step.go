@@ -57,7 +57,7 @@ func (t *translator) Bind(native *mysqlwire.Step, params func() []*string) {
 // Describe returns a statement as a step.
 func (s *Store) Describe(native *mysqlwire.Step) *step.Step {
 	out := &step.Step{
-		Store: schedule.MySQL, Conn: native.Conn, SQL: native.SQL, Text: native.SQL, Brief: native.SQL, Asks: native.SQL,
+		Store: schedule.MySQL, Conn: native.Conn, Server: native.Server, SQL: native.SQL, Text: native.SQL, Brief: native.SQL, Asks: native.SQL,
 		Began: native.InTx, InTransaction: native.InTx || native.Manual, Wait: step.Wait{Locks: s, Session: int32(native.Thread)},
 		Analysis: func(ctx context.Context, out *step.Step) { s.analyse(ctx, native, out) },
 	}

@@ -58,8 +58,9 @@ type Store struct {
 	shared     *Path // see Options.Proxy
 	catalogs   atomic.Pointer[catalogs]
 	triggers   triggerUse
-	saved      atomic.Bool // it has a checkpoint
-	configured []string    // the settings that configure has left, each as name=value
+	lag        atomic.Pointer[lag] // nil while no address lags
+	saved      atomic.Bool         // it has a checkpoint
+	configured []string            // the settings that configure has left, each as name=value
 
 	asking sync.Mutex // guards conn
 	conn   *pgx.Conn  // that asks for locks; nil before the first question
@@ -68,6 +69,7 @@ type Store struct {
 // At returns the store of a database that exists.
 func At(o Options) *Store {
 	s := &Store{options: o}
+	s.options.Proxy.Earlier = s.earlier
 	s.catalogs.Store(new(catalogs))
 	return s
 }

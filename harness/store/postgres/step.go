@@ -15,7 +15,7 @@ import (
 // describe leaves the footprint to the interpreter: it depends on what the transaction and the other requests have done.
 func (s *Store) describe(native *pgwire.Step) *step.Step {
 	out := &step.Step{
-		Store: schedule.Postgres, Conn: native.Conn.ID, SQL: native.SQL(), Native: native, Interpreted: s,
+		Store: schedule.Postgres, Conn: native.Conn.ID, Server: native.Conn.Server, SQL: native.SQL(), Native: native, Interpreted: s,
 		Began:    native.TxStatus != 'I' || native.Of != nil,
 		Params:   func() []string { return paramsOf(native) },
 		Analysis: func(_ context.Context, out *step.Step) { Analyse(native, out) },

@@ -53,7 +53,7 @@ func (p *describer) describe(c *rediswire.Command) *step.Step {
 		texts = append(texts, withFirstKey(args))
 	}
 	return &step.Step{
-		Store: schedule.Redis, Conn: c.Conn, Name: c.Name(), Brief: join(c, texts), Queues: true,
+		Store: schedule.Redis, Conn: c.Conn, Server: c.Server, Name: c.Name(), Brief: join(c, texts), Queues: true,
 		IsFollowed: func() bool { return rediswire.IsFollowed(c) },
 		Analysis:   func(ctx context.Context, out *step.Step) { p.analyse(ctx, c, out) },
 		Raises: func(code string) string {

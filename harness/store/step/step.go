@@ -40,6 +40,7 @@ type Step struct {
 	Analysis func(context.Context, *Step)
 
 	// A driver may leave out all that follows.
+	Server string // the address that its client has dialled, if that is the service's own
 	Full   string // Text with the values
 	Brief  string // Text for traces, known without analysis
 	Name   string // tells the durable effects of a request apart, if Form may hold an id or needs analysis

@@ -111,7 +111,7 @@ func TestTheTestsStoresAnswerAtTheDevelopersAddresses(t *testing.T) {
 		},
 		"a read replica": {
 			files: dotenv("DB_URL=postgres://me@primary:5432/shop\nREAD_URL=postgres://me@copy:5432/shop\n"), flags: schema,
-			reports: []string{"copy:5432 and primary:5432 are one PostgreSQL", "read replica"},
+			reports: []string{"copy:5432 and primary:5432 are one PostgreSQL"},
 		},
 		"a process that exits only at the retry after an outage": {env: "EXITS=1", flags: schema, stage: "fail-open"},
 		"a start that drops the tables": {

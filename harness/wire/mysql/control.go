@@ -23,6 +23,7 @@ type Controller interface {
 // Step is a command that runs SQL.
 type Step struct {
 	Conn     uint64 // of the connection; counts from 1
+	Server   string // see wire.Conn.Dialled
 	Thread   uint32 // of the server, as SHOW PROCESSLIST has it
 	SQL      string // "" if it was prepared where the proxy could not see it
 	Prepared bool

@@ -177,7 +177,7 @@ func (s *session) take(next message) bool {
 	}
 	if e.step != nil {
 		e.step.Conn, e.step.Thread, e.step.InTx = s.conn.ID, s.thread, s.inTx
-		e.step.Manual = s.manual
+		e.step.Manual, e.step.Server = s.manual, s.conn.Dialled()
 		s.conn.Proxy.Count.Statements.Add(1)
 		if e.controller = s.proxy.Controller(); e.controller != nil {
 			e.answer.keepsRow = true

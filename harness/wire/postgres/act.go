@@ -3,6 +3,7 @@ package pgwire
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -71,7 +72,29 @@ func (s *session) decide(step *Step, d *stepData, bytes []byte) {
 	case wire.Fail:
 		s.fail(e, action.Code)
 	default:
+		s.lag(step)
 		s.forward(e, bytes)
+	}
+}
+
+// lag lets the transaction that a step begins see earlier data, as a read replica may. No Sync follows these two
+// statements, so the step joins their transaction. The client gets none of their answers.
+func (s *session) lag(step *Step) {
+	if s.proxy.opts.Earlier == nil || s.tx != 'I' || s.dirty || s.skipping || len(step.Executes) == 0 {
+		return
+	}
+	snapshot := s.proxy.opts.Earlier(step.Conn)
+	if snapshot == "" {
+		return
+	}
+	e := newExchange(nil, nil)
+	e.withhold, e.replacement, e.dropReady = true, []byte{}, true
+	e.ops = slices.Repeat([]op{{kind: 'P'}, {kind: 'B'}, {kind: 'E'}, {kind: 'C'}, {kind: 'C'}}, 2)
+	s.expect(e)
+	s.send(slices.Concat(set("TRANSACTION ISOLATION LEVEL REPEATABLE READ"), set("TRANSACTION SNAPSHOT '"+snapshot+"'"), flushBytes))
+	select {
+	case <-e.done:
+	case <-s.conn.Context().Done():
 	}
 }
 

@@ -61,12 +61,17 @@ var (
 
 // named executes a statement without touching the client's unnamed statement and portal.
 func named(sql string) []byte {
-	name := "idemstorm_" + strings.ToLower(sql)
+	name := "idemstorm_" + strings.ToLower(strings.Fields(sql)[0])
 	return slices.Concat(
 		encode(&pgproto3.Parse{Name: name, Query: sql}),
 		encode(&pgproto3.Bind{DestinationPortal: name, PreparedStatement: name}),
 		encode(&pgproto3.Execute{Portal: name}),
 		encode(&pgproto3.Close{ObjectType: 'S', Name: name}))
+}
+
+// set is named for a SET that may be followed by another in its transaction.
+func set(what string) []byte {
+	return append(named("SET "+what), encode(&pgproto3.Close{ObjectType: 'P', Name: "idemstorm_set"})...)
 }
 
 var (

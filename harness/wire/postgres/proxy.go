@@ -29,6 +29,8 @@ type Options struct {
 	Params bool
 	// Texts sees the text of each statement; nil for none.
 	Texts TextReader
+	// Earlier returns the id of an exported snapshot, if a connection is to see the data of that time; otherwise "". It may be nil.
+	Earlier func(Conn) string
 }
 
 // ErrNotFollowing is returned by SetController on a proxy that passes bytes unread.

@@ -50,7 +50,7 @@ func newSession(p *Proxy, c *wire.Conn, first startup) *session {
 	s.ctx, s.gone = context.WithCancel(c.Context())
 	s.client.Store(&Conn{
 		ID: c.ID, User: first.params["user"], Application: first.params["application_name"],
-		Database: first.database(),
+		Database: first.database(), Server: c.Dialled(),
 		Snapshot: first.snapshot(),
 	})
 	s.answers = &answerReader{identify: s.identify, cut: s.cutHeld, write: func(p []byte) error {

@@ -31,6 +31,7 @@ type Conn struct {
 	PID         uint32 // of the backend, from BackendKeyData
 	User        string
 	Database    string
+	Server      string // see wire.Conn.Dialled
 	Application string // application_name as the database reported it last
 	Snapshot    bool   // its transactions are above READ COMMITTED unless they say otherwise
 }

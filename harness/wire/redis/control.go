@@ -27,6 +27,7 @@ type Passive interface {
 // Command is one command of a client.
 type Command struct {
 	Conn   uint64     // of the connection; counts from 1
+	Server string     // see wire.Conn.Dialled
 	Args   []string   // the first is its name
 	Queued [][]string // for EXEC: the commands that it runs
 

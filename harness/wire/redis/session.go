@@ -165,7 +165,7 @@ func (s *session) nextCommand() (next clientInput, ok bool) {
 
 // take sends a command when the controller lets it go, and returns false when the connection is over.
 func (s *session) take(next clientInput) bool {
-	e := &exchange{command: Command{Conn: s.conn.ID, Args: next.args, later: s.commands}}
+	e := &exchange{command: Command{Conn: s.conn.ID, Server: s.conn.Dialled(), Args: next.args, later: s.commands}}
 	command := &e.command
 	name := command.Name()
 	controller := s.proxy.Controller()

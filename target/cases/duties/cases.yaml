@@ -160,6 +160,24 @@ cases:
         run: idemstorm test
         exit: 0
         says: the work of its timers
+      - name: a timer that waits for a time in its memory gets that time
+        sets: rules
+        env: {BROKEN: "1", SWEEPS: by the clock}
+        with: {route: /open-fees}
+        write:
+          idemstorm.yaml: |
+            <library>
+            request: {path: <route>, body: {}}
+            once: [parcels]
+        run: idemstorm test
+        exit: 1
+        says: A timer runs in server 1 and server 2
+      - name: a row that two timers finish needs no declaration
+        sets: rules
+        with: {route: /open-fees}
+        cases:
+          - {name: broken, env: {BROKEN: "1", REMINDS: "1"}, exit: 1, says: 2 new rows in threads}
+          - {name: correct, env: {BROKEN: "", REMINDS: "1"}, exit: 0, says: the work of its timers}
       - name: the timer of a duplicate is fired in its window
         sets: rules
         env: {BROKEN: "1"}
@@ -194,7 +212,7 @@ cases:
         sets: rules
         env: {BROKEN: "1", REDIS_URL: "redis://127.0.0.1:14777"}
         with: {route: /cards}
-        exit: 5
+        exit: 1
         says: key_expires_at
       - name: a member of an invented answer is asked for
         env: {BROKEN: "1"}
@@ -213,6 +231,75 @@ cases:
         with: {route: /local-fees}
         exit: 1
         says: POST /v1/charges at api.stripe.com
+      - name: a code in a header is told too
+        sets: rules
+        with: {route: /coded-notes}
+        exit: 5
+        says: notes.reader
+      - name: an invented answer that is read causes no failure
+        with: {route: /sessions}
+        exit: 5
+        says: "{id: VALUE}"
+        lacks: at-most-once
+
+  - name: what an edit shows
+    with: {curl: "curl localhost:3000<route> -H Idempotency-Key:1 -d '{\"reader\":\"ann\"}' -H Content-Type:application/json"}
+    cases:
+      - name: a count that expires
+        env: {COUNTS_URL: "redis://127.0.0.1:14777"}
+        cases:
+          - name: is a quota if it refuses for good
+            env: {BROKEN: "1"}
+            with: {route: /allowed-passes}
+            exit: 1
+            says: Redis.month.value
+            then: [{run: idemstorm check out, exit: 1, says: Redis.month.value}]
+          - {name: passes as a quota that no retry uses, sets: rules, env: {BROKEN: ""}, with: {route: /allowed-passes}, exit: 0, says: Passed}
+          - name: is a rate limit if it says to wait
+            with: {route: /paced-passes}
+            exit: 0
+            says: Passed
+            then: [{run: idemstorm run duplicate-key-race --out=load, exit: 0}]
+      - {name: a 429 that ends with time is not raced, sets: rules, with: {route: /few-fees}, exit: 0, says: Passed}
+      - name: a write that each attempt makes
+        with: {curl: "curl -X POST localhost:3000/fines/6/settle"}
+        cases:
+          - {name: cannot be lost, env: {BROKEN: ""}, exit: 0, says: Passed}
+          - {name: is work in the row that the request names, env: {BROKEN: "1"}, exit: 1, says: fines.paid}
+
+  - name: a read replica lags
+    env: {REPLICA_URL: "postgres://library@copy:5432/library"}
+    with: {curl: "curl localhost:3000/mirrored-threads -H Idempotency-Key:1 --json {}"}
+    cases:
+      - {name: behind the key, env: {BROKEN: "1"}, exit: 1, says: read from a replica}
+      - {name: behind other rows, sets: rules, env: {BROKEN: ""}, exit: 0, says: Passed}
+
+  - name: a mail reaches a second mailbox of the recording
+    with: {source: --record=node flows.js mails}
+    cases:
+      - {name: and is dropped, env: {BROKEN: "1"}, exit: 5, says: A request with a used id}
+      - {name: and is kept, sets: rules, env: {BROKEN: ""}, exit: 0, says: Passed}
+
+  - name: a job that a job has queued gets errors
+    sets: rules
+    write:
+      idemstorm.yaml: |
+        version: 6
+        start: {command: [node, chain.js], downloads: false}
+        schema: {file: schema.sql}
+        redis: {env: QUEUE_URL}
+        request: {path: /orders}
+        companions: [{name: packer, command: [node, chain.js, pack]}, {name: shipper, command: [node, chain.js, ship]}]
+    run: idemstorm test
+    cases:
+      - {name: broken, env: {BROKEN: "1"}, exit: 1, says: 0 new rows in passes}
+      - {name: correct, env: {BROKEN: ""}, exit: 0, says: Passed}
+
+  - name: failing writes are the failures of SQLite
+    run: idemstorm test --curl "curl -X POST localhost:3000/invoices/7/refund" --downloads=false -- node refund_in_file.js
+    cases:
+      - {name: correct, env: {BROKEN: ""}, exit: 0, says: failures between its 2 effects}
+      - {name: broken, sets: rules, env: {BROKEN: "1"}, exit: 1, says: invoices.state}
 
   - name: advice
     env: {BROKEN: ""}

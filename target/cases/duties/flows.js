@@ -6,6 +6,7 @@ const [path, ...bodies] = {
   fine: ['/notices', { what: 'ANNOUNCED', about: '300117' }, { what: 'SETTLED', about: '300117' }],
   thread: ['/threads', { reader: 'r1' }],
   reminder: ['/reminders', { reader: 'r1' }],
+  mails: ['/inbox', { messageId: '<4f1c9a7e2b@sender.example>', to: 'desk@library.example' }, { messageId: '<83d05be61a@sender.example>', to: 'fines@library.example' }],
   search: ['/searches', {}],
   notes: ['/events', { id: 'n1', reader: 'r1' }, { id: 'n2', reader: 'r1' }],
   states: ['/events', { id: 'n1', reader: 'r1', state: 'lent' }, { id: 'n2', reader: 'r1', state: 'returned' }],

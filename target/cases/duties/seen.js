@@ -1,5 +1,5 @@
 // Routes whose mistake needs a late retry, a timer, a time to live, or a real answer of a provider.
-const { BROKEN, SWEEPS } = process.env;
+const { BROKEN, REMINDS, SWEEPS } = process.env;
 
 const isNew = async (db, key) => (await db.query('INSERT INTO passes (token) VALUES ($1) ON CONFLICT DO NOTHING', [key])).rowCount;
 
@@ -11,7 +11,18 @@ module.exports = (pool, queue) => {
         INSERT INTO parcels SELECT 250 FROM taken`, [token, Boolean(BROKEN)]);
     }
   }).catch(console.error);
-  if (SWEEPS) setInterval(book, 3_600_000);
+  const due = Date.now() + 3_600_000;
+  if (SWEEPS === 'by the clock') setInterval(() => Date.now() > due && book(), 10_000);
+  else if (SWEEPS) setInterval(book, 3_600_000);
+
+  // Each hour it opens a thread about each open fee, and marks that fee. BROKEN does not claim them.
+  const remind = async () => {
+    for (const { token } of (await pool.query('SELECT token FROM open_fees WHERE NOT paid')).rows) {
+      const { rowCount } = await pool.query('UPDATE open_fees SET paid = true WHERE token = $1 AND (NOT paid OR $2)', [token, Boolean(BROKEN)]);
+      if (rowCount) await pool.query('INSERT INTO threads (reader) VALUES ($1)', [token]);
+    }
+  };
+  if (REMINDS) setInterval(() => remind().catch(console.error), 3_600_000);
 
   return {
     async '/open-fees'(db, body, key) {

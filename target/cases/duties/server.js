@@ -33,6 +33,7 @@ const routes = {
   ...require('./copies'),
   ...require('./desks'),
   ...require('./gifts'),
+  ...require('./meanings'),
   ...require('./orders'),
   ...require('./seen')(pool, queue),
 
@@ -140,8 +141,8 @@ require('node:http').createServer(async (request, response) => {
     db = await pool.connect();
     const answer = await routes[request.url](db, JSON.parse(body || '{}'), request.headers['idempotency-key'], request.headers['x-reader']);
     db.release();
-    const { status = 200, ...fields } = answer ?? { status: 400 };
-    response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(fields));
+    const { status = 200, headers, ...fields } = answer ?? { status: 400 };
+    response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(JSON.stringify(fields));
   } catch (error) {
     db?.release(error);
     response.writeHead(500).end();

@@ -130,6 +130,9 @@ func (x *crashRun) run(ctx context.Context, o Options) (schedule.CrashResult, er
 			}
 			x.noteSession(c)
 			if o.Replayed {
+				if err := x.rememberData(ctx); err != nil {
+					return c, err
+				}
 				first.Put(x.Send(ctx, x.RetryClient(), c, target.Usual))
 				if x.Ops.Traits().Exclusive || o.choose != nil { // it is completed only with its work
 					_, err = x.AwaitWork(ctx, first.Get(c.Key))
@@ -147,6 +150,7 @@ func (x *crashRun) run(ctx context.Context, o Options) (schedule.CrashResult, er
 		scenario.Actors = append(scenario.Actors, request(x.AttemptName(1), 1))
 	}
 	x.Stuck.Store(x.KeysStick())
+	defer x.forgetData()
 	r, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.RetryClient().Class, Progress: o.Progress, Fill: o.Fill,
 		ByClass: o.ByClass && x.StepsShowEffects(), Sample: x.InSeries() && o.Fill == 0,

@@ -16,7 +16,7 @@ import (
 // These crash points stand in for the scenarios with faults, in a short test and where a request makes no load.
 
 // FailingLookups answers each step of the duplicate of a completed request with one error. A client may hide that by
-// trying again, so each store also stays away for a whole duplicate.
+// trying again, so each store also stays away for a whole duplicate. A read replica lags for one.
 func FailingLookups() Options {
 	return Options{Replayed: true, Every: true, choose: func(x *crashRun, usual []explore.Fault) (faults []explore.Fault) {
 		for _, f := range slices.Backward(withoutAlike(usual)) {
@@ -28,7 +28,7 @@ func FailingLookups() Options {
 			f.AtFirst = true
 			faults = append(faults, f)
 		}
-		return faults
+		return append(faults, x.laggingReplicas())
 	}}
 }
 

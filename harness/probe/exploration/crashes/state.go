@@ -14,6 +14,7 @@ type crashRun struct {
 	*damage
 	parking
 	claims
+	lagging
 
 	cuts            int64         // see refreshes
 	retried         bool          // in the last point, the struck server has answered a retry without an error

@@ -1,5 +1,5 @@
 // Idemstorm loads this file into each Node process of a test. It logs the long sleeps and timers of the project's own
-// code, shortens those that the file "short" lists, and fires those that a new line of "fire" lists. No clock moves.
+// code, shortens those that the file "short" lists, and fires those that a new line of "fire" lists.
 'use strict'
 const { appendFileSync, existsSync, readFileSync, watch } = require('fs')
 const { AsyncResource } = require('async_hooks')
@@ -117,7 +117,7 @@ function replace(name, wrap) {
   Reflect.set(require('timers'), name, global[name]) // other runtimes may freeze it
 }
 
-const { setImmediate: soon, clearTimeout: cancel } = global
+const { setImmediate: soon, setTimeout: later, clearTimeout: cancel } = global
 
 // remember lets a timer be found by itself and by its number, and logs the other ways to end it.
 function remember(timer, entry) {
@@ -152,6 +152,57 @@ if (Promise.withResolvers) {
   }
 }
 
+// A timer may compare the clock with a time in its memory, and do nothing when it is fired early. One that has read the
+// clock and then sent nothing is fired once more. The clock is a day ahead for that call alone.
+const AHEAD_MS = 25 * 3600 * 1000
+const SILENT_MS = 100
+
+// withClock reports whether a function has read the clock.
+function withClock(ahead, run) {
+  const { Date: RealDate, performance: clock } = global
+  let isRead = false
+  const read = (time) => {
+    isRead = true
+    return time + ahead
+  }
+  const dateNow = () => read(now())
+  global.Date = new Proxy(RealDate, {
+    get: (_, name) => (name === 'now' ? dateNow : RealDate[name]),
+    construct: (_, args, kind) => Reflect.construct(RealDate, args.length > 0 ? args : [dateNow()], kind),
+  })
+  if (clock) clock.now = () => read(Object.getPrototypeOf(clock).now.call(clock))
+  try {
+    run()
+  } finally {
+    global.Date = RealDate
+    ahead = 0 // for code that has kept the proxy
+    if (clock) delete clock.now
+  }
+  return isRead
+}
+
+let sent // counts the writes to sockets since the first tick
+
+function countWrites() {
+  const { prototype: sockets } = require('net').Socket
+  const { write } = sockets
+  sent = 0
+  sockets.write = function (...args) {
+    if (this !== process.stdout && this !== process.stderr) sent++
+    return write.apply(this, args)
+  }
+}
+
+// tick runs the callback of a timer that was fired.
+function tick(site, ahead, callback) {
+  if (sent === undefined) countWrites()
+  const before = sent
+  if (!withClock(ahead, callback) || ahead) return
+  later(() => {
+    if (sent === before) [...running].filter((entry) => entry.site === site).forEach((entry) => entry.fire(AHEAD_MS))
+  }, SILENT_MS).unref()
+}
+
 replace('setTimeout', (real) => function setTimeout(callback, ms, ...args) {
   const kindOf = (frames) => (resolvers.has(callback) || (frames[1] && makesPromise(frames[1])) ? SLEEP : TIMER)
   const sleep = typeof callback === 'function' && begin(setTimeout, ms, kindOf)
@@ -160,9 +211,9 @@ replace('setTimeout', (real) => function setTimeout(callback, ms, ...args) {
     sleep.end()
     return callback.apply(this, args)
   }
-  sleep.fire = AsyncResource.bind(() => {
+  sleep.fire = AsyncResource.bind((ahead = 0) => {
     cancel(sleep.timer)
-    soon(() => running.has(sleep) && end.call(sleep.timer))
+    soon(() => running.has(sleep) && tick(sleep.site, ahead, () => end.call(sleep.timer)))
   })
   return remember(real(end, sleep.ms), sleep)
 })
@@ -171,9 +222,9 @@ replace('setInterval', (real) => function setInterval(callback, ms, ...args) {
   const timer = real.apply(this, arguments)
   const ticks = begin(setInterval, ms, () => INTERVAL)
   if (!ticks) return timer
-  ticks.fire = AsyncResource.bind(() => {
+  ticks.fire = AsyncResource.bind((ahead = 0) => {
     timer.refresh()
-    soon(() => running.has(ticks) && callback.apply(timer, args))
+    soon(() => running.has(ticks) && tick(ticks.site, ahead, () => callback.apply(timer, args)))
   })
   return remember(timer, ticks)
 })

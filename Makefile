@@ -43,7 +43,7 @@ test: ## the main jobs on PostgreSQL, and the packages that need only Go
 .PHONY: test-all
 test-all: vet ## lint, and all other tests of CI; installs missing servers
 	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium
+	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium curl
 	@bash cmd/scripts/need-frameworks
 	@bash cmd/scripts/need-axe
 	@rm -f $(NOT_RUN)

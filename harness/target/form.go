@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"mime"
 	"mime/multipart"
 	"net/http"
-	"net/textproto"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -97,8 +95,8 @@ func urlEncodedBody(fields map[string]string) Body {
 		return out + url.QueryEscape(text[end:])
 	}
 	var pairs []string
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		pairs = append(pairs, escape(name)+"="+escape(fields[name]))
+	for _, p := range formParts(fields) {
+		pairs = append(pairs, escape(p.name)+"="+escape(p.value))
 	}
 	return Body{Text: strings.Join(pairs, "&"), form: &form{contentType: urlEncoded}}
 }
@@ -108,19 +106,17 @@ func (t *Target) multipartBody(field string, r Request) (Body, error) {
 	w := multipart.NewWriter(&text)
 	_ = w.SetBoundary(boundary)
 	f := &form{contentType: w.FormDataContentType()}
-	for _, name := range slices.Sorted(maps.Keys(r.Form)) {
-		_ = w.WriteField(name, r.Form[name])
+	for _, p := range formParts(r.Form) {
+		part, _ := w.CreatePart(p.header())
+		_, _ = part.Write([]byte(p.value))
 	}
-	for i, name := range slices.Sorted(maps.Keys(r.Files)) {
-		file := r.Files[name]
-		content, err := textfile.Read(t.path(file), textfile.Body)
+	for i, p := range formParts(r.Files) {
+		content, err := textfile.Read(t.path(p.value), textfile.Body)
 		if err != nil {
-			return Body{}, fileError(field+".files."+name, err)
+			return Body{}, fileError(field+".files."+p.name, err)
 		}
-		part, _ := w.CreatePart(textproto.MIMEHeader{
-			"Content-Disposition": {multipart.FileContentDisposition(name, filepath.Base(file))},
-			"Content-Type":        {cmp.Or(mime.TypeByExtension(filepath.Ext(file)), "application/octet-stream")},
-		})
+		p.filename, p.kind = cmp.Or(p.filename, filepath.Base(p.value)), cmp.Or(p.kind, TypeOfUpload(p.value))
+		part, _ := w.CreatePart(p.header())
 		mark := fmt.Sprintf("(file %d of %s)", i, boundary)
 		_, _ = part.Write([]byte(mark))
 		f.uploads, t.bodies = append(f.uploads, mark, string(content)), append(t.bodies, content...)

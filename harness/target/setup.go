@@ -140,7 +140,15 @@ func (e *Endpoint) RequestHeaders(user map[string]string) http.Header {
 			}
 		}
 	}
+	dropEmptyType(out)
 	return out
+}
+
+// dropEmptyType lets a file remove the one header that each request with a body gets.
+func dropEmptyType(h http.Header) {
+	if h.Get("Content-Type") == "" {
+		h.Del("Content-Type")
+	}
 }
 
 // FilledHeaders are the headers of one request whose values have placeholders. They replace others of the same name.

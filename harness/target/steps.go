@@ -145,6 +145,7 @@ func (t Target) newRequest(field string, r Request, base string, user map[string
 			}
 		}
 	}
+	dropEmptyType(req.Header)
 	req.Host = cmp.Or(req.Header.Get("Host"), req.Host) // the connection follows the URL
 	if cookies := browser.Jar(v.Saved).Header(path, req.Header.Get("Cookie")); cookies != "" {
 		req.Header.Set("Cookie", cookies)

@@ -8,8 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -78,6 +77,8 @@ type curlRequest struct {
 	stdin                         string
 	urls, query, data, cookieJars []string
 	jars                          map[string]bool // files that this line or an earlier one writes cookies to
+	parts                         map[string]int  // how many -F have each name
+	removed                       []string        // names of headers
 	isJSON, isGet, globOff        bool
 }
 
@@ -163,6 +164,12 @@ func (c *curlRequest) setBody() error {
 		}
 		c.header.Set("Content-Type", cmp.Or(c.header.Get("Content-Type"), kind))
 		c.method, c.body = cmp.Or(c.method, http.MethodPost), strings.Join(c.data, between)
+		if slices.Contains(c.removed, "Content-Type") {
+			c.header.Set("Content-Type", "")
+		}
+		if slices.Contains(c.removed, "Accept") {
+			c.header.Del("Accept")
+		}
 	}
 	return nil
 }
@@ -174,13 +181,7 @@ func (c *curlRequest) take(option, value string) (err error) {
 	case "url":
 		c.urls = append(c.urls, value)
 	case "header":
-		name, text, found := strings.Cut(value, ":")
-		if !found && !strings.HasSuffix(value, ";") {
-			return errors.New("-H: a header has no colon; write 'Name: value' in quotes")
-		}
-		if text = strings.TrimSpace(text); text != "" {
-			c.header.Add(name, text)
-		}
+		err = c.addHeaders(value)
 	case "user":
 		c.logIn(value)
 	case "oauth2-bearer":
@@ -205,8 +206,36 @@ func (c *curlRequest) take(option, value string) (err error) {
 	case "form", "form-string":
 		err = c.addPart(option, value)
 	case "data", "data-ascii", "data-binary", "data-raw", "data-urlencode", "json":
+		file, isFile := strings.CutPrefix(value, "@")
 		value, err = c.dataOf(option, value)
 		c.data, c.isJSON = append(c.data, value), c.isJSON || option == "json"
+		if isFile && file != "-" && (option == "json" || option == "data-binary") {
+			c.bodyFile = bodyFile{file, value}
+		}
+	}
+	return err
+}
+
+// addHeaders takes a header, or a file with one in each line. "Name:" removes a header, and "Name;" sends it empty.
+func (c *curlRequest) addHeaders(value string) error {
+	lines, err := orFile(value, c.stdin)
+	if !strings.HasPrefix(value, "@") {
+		lines = strings.ReplaceAll(value, "\n", " ")
+	}
+	for line := range strings.Lines(lines) {
+		line = strings.TrimSpace(line)
+		name, text, found := strings.Cut(line, ":")
+		switch text = strings.TrimSpace(text); {
+		case line == "":
+		case !found && strings.HasSuffix(line, ";"):
+			c.header.Add(strings.TrimSuffix(line, ";"), "")
+		case !found:
+			return errors.New("-H: a header has no colon; write 'Name: value' in quotes")
+		case text == "":
+			c.removed = append(c.removed, http.CanonicalHeaderKey(name))
+		default:
+			c.header.Add(name, text)
+		}
 	}
 	return err
 }
@@ -225,44 +254,20 @@ func (c *curlRequest) dataOf(option, value string) (string, error) {
 		return value, nil
 	case "data-urlencode":
 		name, text, named := strings.Cut(value, "=")
-		if !named {
-			return "", errors.New("--data-urlencode: write name=value")
+		var err error
+		if before, file, hasFile := strings.Cut(value, "@"); !named && hasFile {
+			name = before
+			text, err = orFile("@"+file, c.stdin)
+		} else if !named {
+			name, text = "", value
 		}
-		return strings.TrimPrefix(name+"="+queryEscape(text), "="), nil
+		return strings.TrimPrefix(name+"="+queryEscape(text), "="), err
 	}
 	text, err := orFile(value, c.stdin)
 	if strings.HasPrefix(value, "@") && (option == "data" || option == "data-ascii") {
 		text = strings.NewReplacer("\r", "", "\n", "").Replace(text)
 	}
 	return text, err
-}
-
-// formPart has the kind of a part of -F, and its content with or without quotes. What follows describes the content.
-var formPart = regexp.MustCompile(`(?s)^([@<]?)(?:"((?:[^"\\]|\\.)*)"|(.*?))(?:; *(?:type|filename|headers|encoder)=.*)?$`)
-
-// addPart adds a field or a file to a multipart form.
-func (c *curlRequest) addPart(option, value string) (err error) {
-	name, value, named := strings.Cut(value, "=")
-	if _, has := c.form[name]; !named || has || c.files[name] != "" {
-		return fmt.Errorf("-F %s: write name=value or name=@FILE, and each name once", name)
-	}
-	if c.form == nil {
-		c.form, c.files = map[string]string{}, map[string]string{}
-	}
-	kind := ""
-	if m := formPart.FindStringSubmatch(value); option == "form" { // every text matches
-		kind, value = m[1], strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(m[2])+m[3]
-	}
-	switch kind {
-	case "@":
-		c.files[name] = value
-		_, err = os.Stat(value)
-	case "<":
-		c.form[name], err = orFile("@"+value, c.stdin)
-	default:
-		c.form[name] = value
-	}
-	return err
 }
 
 // orFile reads the file that a value names after an @. The name - is standard input.

@@ -11,6 +11,8 @@ import (
 var (
 	// The mark of bash, PowerShell or cmd that continues a line, with spaces that nobody sees after it.
 	continuation = regexp.MustCompile("^[\\\\`^][\\pZ\t\r]*\n")
+	// The same mark of bash, after its line was joined to the next.
+	joinedLine = regexp.MustCompile(`^\\ +[-'"\w]`)
 	// What follows a long dash that stands for two hyphens.
 	longOption = regexp.MustCompile(`^[a-z]{3}`)
 	// A value that the reader of a manual must fill in. bash would take it for two redirections.
@@ -42,6 +44,8 @@ func asTyped(text string) string {
 		switch {
 		case quote == 0 && (c == '\\' || wordBegins) && continuation.MatchString(rest):
 			size, written = len(continuation.FindString(rest)), "\\\n"
+		case quote == 0 && wordBegins && joinedLine.MatchString(rest):
+			written = ""
 		case c == '\\' && quote != '\'':
 			_, next := utf8.DecodeRuneInString(rest[1:])
 			size, written = 1+next, rest[:1+next]

@@ -96,3 +96,16 @@ func FuzzACurlLineIsReadOrRefused(f *testing.F) {
 		}
 	})
 }
+
+func TestALineForCmdIsRefusedAndAJoinedOneIsRead(t *testing.T) {
+	for _, body := range []string{`"^{^\^"item^\^":^\^"book^\^"^}"`, `"{""item"":""book""}"`} {
+		if _, err := draftOf(`curl "localhost/orders" -H "Idempotency-Key: 1" --data-raw ` + body); !strings.Contains(fmt.Sprint(err), "cURL (bash)") {
+			t.Errorf("%s: %v", body, err)
+		}
+	}
+	joined, err := draftOf(`curl localhost/orders \ -H Idempotency-Key:1 \   -d a=1`)
+	plain, _ := draftOf(`curl localhost/orders -H Idempotency-Key:1 -d a=1`)
+	if err != nil || string(joined.Text) != string(plain.Text) {
+		t.Errorf("%s: %v", joined.Text, err)
+	}
+}

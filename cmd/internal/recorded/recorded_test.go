@@ -181,7 +181,7 @@ func TestALineFromDocumentationOrABrowserSendsWhatCurlWould(t *testing.T) {
 		"curl shop.invalid/o -d idempotency_key=1 -d a=1":                  "POST /o a=1&idempotency_key=K",
 		"@" + write(t, "line", inUTF16(start+"\\\r\n -d a=é\r\n")):         "POST /o a=é",
 		`curl shop.invalid/o -F idempotency_key=1 -F 'a="b;c"' -F 'f=@scan.txt;type=text/plain'`: "POST /o " + named + `"a" b;c ` +
-			named + `"f"; filename="scan.txt" Content-Type: text/plain; charset=utf-8 {{raw}} ` +
+			named + `"f"; filename="scan.txt" Content-Type: text/plain {{raw}} ` +
 			named + `"idempotency_key" K ` + part + "--",
 	} {
 		t.Run("", func(t *testing.T) {
@@ -222,7 +222,7 @@ func TestALineIsNeverRunAndItsMistakeIsNamed(t *testing.T) {
 		start + "-d @-":                     "has no input",
 		start + "-b absent":                 "earlier line, with -c absent",
 		start + "-F a=@absent":              "absent",
-		start + "-F a=1 -F a=2":             "each name once",
+		start + "-F a=1 -F b":               "name=@FILE",
 		start + "-F a=1 -d b=2":             "keep one",
 		"T=$(curl localhost | touch ran)":   "jq -r .member",
 		start + "-d a=$(touch ran)":         "form a has $(…)",

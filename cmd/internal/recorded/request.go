@@ -25,7 +25,11 @@ type request struct {
 	host               string            // of a curl line, with its port. No target file gets it
 	port               int               // of a URL on the developer's machine; 0 for none
 	heard              bool              // it went to the service under test, so the headers of its site fit
+	bodyFile           bodyFile
 }
+
+// bodyFile is the file from which a curl line has taken a body. It is zero for none.
+type bodyFile struct{ name, text string }
 
 const formType = "application/x-www-form-urlencoded"
 

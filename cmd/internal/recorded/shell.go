@@ -2,6 +2,7 @@ package recorded
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -44,6 +45,8 @@ type curlCommand struct {
 var (
 	prompt       = regexp.MustCompile(`(?m)^[ \t]*[$%] `)
 	secondPrompt = regexp.MustCompile(`(?m)^> ?`)
+	// cmd escapes with a caret, and doubles a quotation mark within two others.
+	forCmd = regexp.MustCompile(` \^"|\^\\\^"| "[{\[]+""\w`)
 	// A .http file has a method and a URL after its comments and variables.
 	httpFile = regexp.MustCompile(`^(?:(?:#|//|@).*\n|\s)*(?:GET|POST|PUT|PATCH|DELETE) +\S`)
 )
@@ -57,7 +60,7 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 	switch {
 	case len(text) > longestLine:
 		return nil, errors.New("the line is longer than 256 KiB; write a target file with body: {file: FILE}")
-	case strings.Contains(text, ` ^"`):
+	case forCmd.MatchString(text):
 		return nil, errors.New(`the line is for Windows' cmd; copy it as "cURL (bash)" or "cURL (POSIX)"`)
 	case httpFile.MatchString(text):
 		return nil, errors.New("this is the format of a .http file; let your editor copy the request as a curl line, and give that")
@@ -86,7 +89,7 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 	return commands, nil
 }
 
-// statement reads a call of curl, or an assignment. It skips the options of a script, such as set -eu.
+// statement reads a call of curl, or an assignment. It skips echo, and the options of a script, such as set -eu.
 func (s *shell) statement(statement *syntax.Stmt) ([]curlCommand, error) {
 	var assigns []*syntax.Assign
 	switch cmd := statement.Cmd.(type) {
@@ -100,14 +103,53 @@ func (s *shell) statement(statement *syntax.Stmt) ([]curlCommand, error) {
 	if statement.Background {
 		return nil, errNotOneCommand
 	}
-	if program(statement) == "set" {
+	switch cmd := statement.Cmd.(type) {
+	case *syntax.TimeClause:
+		if cmd.Stmt != nil {
+			return s.statement(cmd.Stmt)
+		}
+	case *syntax.BinaryCmd:
+		if cmd.Op == syntax.AndStmt {
+			first, err := s.statement(cmd.X)
+			second, failed := s.statement(cmd.Y)
+			return append(first, second...), cmp.Or(err, failed)
+		}
+	}
+	stages := pipeline(statement)
+	if name := program(statement); name == "set" || name == "echo" {
 		return nil, nil
 	}
 	if len(assigns) == 1 && assigns[0].Name != nil && assigns[0].Value != nil {
 		return s.assign(assigns[0].Name.Value, assigns[0].Value)
 	}
-	c, err := s.curl(pipeline(statement)[0]) // the others only show the answer
+	stdin := ""
+	if len(stages) > 1 && program(stages[1]) == "curl" {
+		if text, known := s.printedBy(stages[0]); known {
+			stdin, stages = text, stages[1:]
+		}
+	}
+	c, err := s.curl(stages[0]) // the others only show the answer
+	c.stdin = cmp.Or(c.stdin, stdin)
 	return []curlCommand{c}, err
+}
+
+// printedBy is the output of echo, or of cat with one file that can be read.
+func (s *shell) printedBy(statement *syntax.Stmt) (text string, known bool) {
+	name := program(statement)
+	if name != "echo" && name != "cat" || len(statement.Redirs) > 0 {
+		return "", false
+	}
+	words, err := s.words(statement.Cmd.(*syntax.CallExpr))
+	switch {
+	case err != nil || len(words) < 2:
+		return "", false
+	case name == "cat":
+		text, err = readFile(words[1], 1)
+		return text, err == nil && len(words) == 2
+	case words[1] == "-n":
+		return strings.Join(words[2:], " "), true
+	}
+	return strings.Join(words[1:], " ") + "\n", !strings.HasPrefix(words[1], "-")
 }
 
 // jqPath is a filter of jq that only selects a member.
@@ -238,6 +280,11 @@ var drawsRandom = regexp.MustCompile(`(?i)\b(uuid(gen|[47])?|(new-?)guid|openssl
 
 // outputOf stands for the output of a command. A random value becomes a UUID that is generated for each key.
 func (s *shell) outputOf(c *syntax.CmdSubst) string {
+	if len(c.Stmts) == 1 && program(c.Stmts[0]) == "cat" {
+		if text, known := s.printedBy(c.Stmts[0]); known && (json.Valid([]byte(text)) || strings.Contains(text, "&")) { // any other file may hold a credential
+			return text
+		}
+	}
 	var command strings.Builder
 	if syntax.NewPrinter().Print(&command, c) != nil || !drawsRandom.MatchString(command.String()) {
 		return unknown

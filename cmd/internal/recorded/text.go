@@ -82,7 +82,10 @@ func writeRequestFields(b *bytes.Buffer, indent string, r request) {
 	writeMapping(b, indent, "headers", headers)
 	writeMapping(b, indent, "form", r.form)
 	writeMapping(b, indent, "files", r.files)
-	if r.body != "" {
+	const longestInline = 64 << 10 // a target file has a limit
+	if len(r.body) > longestInline && r.body == r.bodyFile.text {
+		fmt.Fprintf(b, "%sbody: {file: %s}\n", indent, flow(r.bodyFile.name))
+	} else if r.body != "" {
 		fmt.Fprintf(b, "%sbody: %s\n", indent, flow(r.body))
 	}
 }

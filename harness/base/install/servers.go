@@ -3,7 +3,7 @@ package install
 // The packages below store/server start these servers too, and cannot import their drivers. Each other driver describes its own.
 var (
 	PostgreSQL = Server{
-		Title: "PostgreSQL", Programs: []string{"postgres"}, Conda: "postgresql=17", Brew: "postgresql@17",
+		Title: "PostgreSQL", Programs: []string{"postgres"}, Conda: "postgresql=18", Brew: "postgresql@18",
 		VersionFlag: "--version",
 		Debian:      []string{"postgresql"}, Unpacked: []Unpacked{{Pattern: "usr/lib/postgresql/*/bin/*"}},
 		MajorOnly: true,

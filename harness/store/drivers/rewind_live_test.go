@@ -58,6 +58,25 @@ func TestPostgreSQLRewindsFurtherDatabases(t *testing.T) {
 	}
 }
 
+func TestPostgreSQLRewindsRowsWithGeneratedColumns(t *testing.T) {
+	t.Parallel()
+	s := open(t, pgstore.Driver, client{}).store().(*pgstore.Store)
+	db := connectSQL(t, "postgres", s.DSN())
+	kind := "STORED" // make stores also runs this on a server that has virtual ones
+	if db.number("SELECT current_setting('server_version_num')::int") >= 180_000 {
+		kind = "VIRTUAL"
+	}
+	db.do("CREATE TABLE fees (cents int, twice int GENERATED ALWAYS AS (2 * cents) " + kind + "); INSERT INTO fees VALUES (1), (2)")
+	saved, err := s.Checkpoint(t.Context())
+	check(t, err)
+	db.do("INSERT INTO fees VALUES (10); UPDATE fees SET cents = 20 WHERE cents = 2")
+	_, err = saved.Rewind(t.Context())
+	check(t, errors.Join(err, saved.Close(t.Context())))
+	if sum := db.number("SELECT sum(twice) FROM fees"); sum != 6 {
+		t.Errorf("the sum is %d after a rewind", sum)
+	}
+}
+
 func TestPostgreSQLRewindsAnAppendOnlyTable(t *testing.T) {
 	t.Parallel()
 	s := open(t, pgstore.Driver, client{}).store().(*pgstore.Store)

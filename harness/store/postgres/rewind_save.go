@@ -133,8 +133,8 @@ CREATE TRIGGER zz_idemstorm_truncate BEFORE TRUNCATE ON %[1]s EXECUTE FUNCTION i
 	enableTriggersSQL = `ALTER TABLE %s ENABLE ALWAYS TRIGGER zz_idemstorm, ENABLE ALWAYS TRIGGER zz_idemstorm_truncate;`
 
 	// noteRowsSQL notes the rows of a table as inserted ones.
-	noteRowsSQL = `DELETE FROM idemstorm_snapshot.log WHERE relation = %[1]d;
-INSERT INTO idemstorm_snapshot.log (relation, new, new_at) SELECT %[1]d, idemstorm_snapshot.text_of(t.*), ctid FROM ONLY %[2]s AS t`
+	noteRowsSQL = `DELETE FROM idemstorm_snapshot.log WHERE relation = %[2]d;
+INSERT INTO idemstorm_snapshot.log (relation, new, new_at) SELECT %[2]d, ` + loggedText + `, ctid FROM ONLY %[1]s AS t`
 )
 
 // The states of a trigger in watchedSQL.
@@ -191,7 +191,7 @@ func (d *savedDatabase) watchTable(ctx context.Context, id uint32, trigger strin
 		sql += fmt.Sprintf(enableTriggersSQL, t.Name)
 	}
 	if t.Shown, t.small = d.prefix+t.Shown, late; late {
-		sql += fmt.Sprintf(noteRowsSQL, id, t.Name) + "; SET LOCAL synchronous_commit = local"
+		sql += fmt.Sprintf(noteRowsSQL, t.Name, id) + "; SET LOCAL synchronous_commit = local"
 	}
 	if err := d.execute(ctx, sql); err != nil {
 		return fmt.Errorf("add triggers to %s: %w", t.Shown, err)

@@ -106,10 +106,13 @@ func (d *savedDatabase) takeLog(ctx context.Context) (map[uint32]tableWrites, er
 const (
 	valuesSQL = `SELECT idemstorm_snapshot.values_of(r::%s) FROM unnest($1::text[]) AS r`
 	insertSQL = `INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %[2]s FROM unnest($1::text[]::%[1]s[])`
+	// loggedText is the row t of a table as the log has it. A trigger sees a virtual column as null.
+	loggedText = `idemstorm_snapshot.text_of(json_populate_record(t.*, (SELECT coalesce(json_object_agg(attname, NULL::int), '{}')
+	FROM pg_attribute JOIN pg_type ON typrelid = attrelid WHERE pg_type.oid = pg_typeof(NULL::%[1]s) AND attgenerated = 'v')))`
 	// deleteSQL removes as many of equal rows as were added.
 	deleteSQL = `DELETE FROM ONLY %[1]s WHERE ctid = ANY (ARRAY(
 	SELECT unnest(places[:n])
-	FROM (SELECT idemstorm_snapshot.text_of(t.*), array_agg(ctid ORDER BY ctid DESC) FROM ONLY %[1]s AS t WHERE %[2]s GROUP BY 1)
+	FROM (SELECT ` + loggedText + `, array_agg(ctid ORDER BY ctid DESC) FROM ONLY %[1]s AS t WHERE %[2]s GROUP BY 1)
 		AS found (whole, places)
 	JOIN (SELECT whole, count(*)::int AS n FROM unnest($1::text[]) AS whole GROUP BY 1) AS added USING (whole)))`
 )

@@ -178,7 +178,7 @@ func (c *Cluster) runOnFreePort(ctx context.Context) (err error) {
 func (c *Cluster) run(ctx context.Context) error {
 	arguments := []string{
 		filepath.Join(c.binDir, "postgres"), "-D", c.folder.data(),
-		"-p", strconv.Itoa(c.port), "-k", c.folder.path,
+		"-p", strconv.Itoa(c.port), "-k", "", // no Unix socket: its path could be too long
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.settings)) {
 		arguments = append(arguments, "-c", name+"="+c.settings[name])

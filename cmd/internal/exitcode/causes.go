@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -43,4 +44,10 @@ func OfRuns(runs []verdict.Run) error {
 		return With(code, ErrShown)
 	}
 	return nil
+}
+
+// AfterFinding is an error of Idemstorm itself, such as a full disk, once a service has failed. That verdict stands.
+func AfterFinding(err error) error {
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	return With(verdict.ExitViolated, fmt.Errorf("the service has failed, and the reports may be incomplete: %s", first))
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
@@ -60,9 +61,37 @@ func concludeAgain(w io.Writer, test stages.Rejudged, dir string) error {
 	return errors.Join(saving, reports.Combined(test.Result).WriteVerdict(w, console.Terminal(), filepath.Join(dir, model.HTMLFile)))
 }
 
+// withScenarios puts its scenarios in place of the folder of idemstorm run. It leaves out the files beside them, which
+// a pattern such as runs/x/* also names.
+func withScenarios(paths []string) (dirs []string) {
+	has := func(dir, file string) bool {
+		_, err := os.Stat(filepath.Join(dir, file))
+		return err == nil
+	}
+	for _, path := range paths {
+		entries, err := os.ReadDir(path)
+		switch {
+		case errors.Is(err, syscall.ENOTDIR) && len(paths) > 1:
+		case IsTest(path), has(path, verdict.File), !has(path, model.IndexFile):
+			dirs = append(dirs, path)
+		default:
+			before := len(dirs)
+			for _, e := range entries {
+				if dir := filepath.Join(path, e.Name()); has(dir, verdict.File) {
+					dirs = append(dirs, dir)
+				}
+			}
+			if len(dirs) == before {
+				dirs = append(dirs, path)
+			}
+		}
+	}
+	return dirs
+}
+
 // splitSaved judges the directories of tests and explorations, and returns the others.
 func splitSaved(dirs []string, file string, brief bool) (list []savedResult, runs []string, err error) {
-	tests, dirs, err := splitTests(dirs, file, brief)
+	tests, dirs, err := splitTests(withScenarios(dirs), file, brief)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -54,7 +54,7 @@ func Default(out *string, now time.Time, suffix string, of ...target.Target) (ti
 	return nil, exitcode.With(verdict.ExitUsage, fmt.Errorf("create a folder for the results: %w; name another one with --out", err))
 }
 
-// Lock keeps other tests out of the folder of a test until unlock.
+// Lock keeps other tests and runs out of a folder until unlock.
 func Lock(dir string) (unlock func(), err error) {
 	folder, err := os.Open(dir)
 	if err != nil {
@@ -67,7 +67,7 @@ func Lock(dir string) (unlock func(), err error) {
 	// Other errors come from file systems without locks.
 	if err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
 		unlock()
-		return nil, fmt.Errorf("--out %s: another test is writing its results there; name another folder", dir)
+		return nil, fmt.Errorf("--out %s: another command is writing its results there; name another folder", dir)
 	}
 	return unlock, nil
 }

@@ -50,9 +50,10 @@ func (o *output) progress(name string) run.Progress {
 // scenario saves the reports of one run and prints its result.
 func (o *output) scenario(run verdict.Run) error {
 	dir := filepath.Join(o.dir, run.Scenario)
-	if err := reports.Save(dir, run); err != nil {
-		return err
-	}
+	return errors.Join(reports.Save(dir, run), o.print(run, dir))
+}
+
+func (o *output) print(run verdict.Run, dir string) error {
 	if o.events != nil {
 		o.events.verdict(run, dir)
 		return o.events.err

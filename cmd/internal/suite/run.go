@@ -62,6 +62,13 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) (faile
 		return err
 	}
 	defer tidy()
+	if f.part == nil { // the shares of a run may have one folder
+		unlock, err := resultdir.Lock(f.Out)
+		if err != nil {
+			return exitcode.With(verdict.ExitUsage, err)
+		}
+		defer unlock()
+	}
 	private, err := tempdir.New("idemstorm-routes-")
 	if err != nil {
 		return err
@@ -115,6 +122,9 @@ func (f Options) runScenarios(ctx context.Context, out *output, chosen []namedSc
 	runs, err := f.runAll(ctx, postgres, out, &chosen)
 	reported, unsaved := f.addUnfinished(runs, chosen, err)
 	if err = errors.Join(err, unsaved, postgres.Close(), out.finish(reported)); err != nil {
+		if ctx.Err() == nil && slices.ContainsFunc(runs, hasFailed) {
+			return exitcode.AfterFinding(err)
+		}
 		return exitcode.StoppedOr(ctx, exitcode.ByCause(err))
 	}
 	if f.part != nil {
@@ -166,7 +176,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			NoteUnused: func(parts []fault.Target, isSure bool) {
 				*chosen = slices.Concat((*chosen)[:n+1], f.fitOutages(out, c, (*chosen)[n+1:], parts, isSure))
 			},
-			HasFailed: slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() == verdict.ExitViolated }),
+			HasFailed: slices.ContainsFunc(runs, hasFailed),
 			Scenario:  c.Scenario, Ref: c.ref, Target: c.load.Target, Variant: f.Variant, Strategy: f.Strategy, Replicas: f.Replicas, Seed: f.Seed,
 			Duration: f.Duration, Rate: rate, Plan: f.Plan, Pace: f.Pace, Among: len(*chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
@@ -174,6 +184,9 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 		})
 		if c.further && f.part == nil && errors.Is(err, service.ErrTargetFile) { // the other routes keep their verdicts
 			run, err = f.notRun(c, strings.Join(c.load.Routes, ", ")+" got no load: "+err.Error()), os.RemoveAll(filepath.Join(out.dir, c.Name))
+		}
+		if err != nil && hasFailed(run) {
+			return append(runs, run), errors.Join(err, out.scenario(run))
 		}
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)
@@ -195,6 +208,8 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 	}
 	return runs, nil
 }
+
+func hasFailed(r verdict.Run) bool { return r.Verdict.Exit() == verdict.ExitViolated }
 
 // canary runs a broken server before a suite. If the harness does not detect it, a clean result of the suite means nothing.
 func (f Options) canary(ctx context.Context, postgres *testbed.Postgres, out *output) (trials.Canary, error) {

@@ -105,11 +105,15 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	if errors.Is(err, context.Canceled) { // Ctrl-C has ended the set-up or the clicking
 		return exitcode.StoppedOr(ctx, err)
 	}
-	if err := errors.Join(exitcode.WithHelp(exitcode.ByCause(err)), console.ShowAlerts(result.Alerts())); err != nil {
+	err = errors.Join(exitcode.WithHelp(exitcode.ByCause(err)), console.ShowAlerts(result.Alerts()))
+	if err != nil && result.Exit() != verdict.ExitViolated {
 		return err
 	}
 	if err := summarize(result, stdout, console.Terminal(), filepath.Join(f.Out, model.HTMLFile)); err != nil {
 		return err
+	}
+	if err != nil {
+		return exitcode.AfterFinding(err)
 	}
 	interrupt.InterimDir.Store(nil)
 	code := result.Exit()

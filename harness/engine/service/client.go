@@ -125,7 +125,7 @@ type Answer struct {
 
 	secrets    *redact.Redactor // may be nil
 	header     http.Header      // may be nil
-	withCookie bool // its request had one
+	withCookie bool             // its request had one
 }
 
 // Fits reports whether a row of the contract allows the status of the answer.

@@ -33,7 +33,13 @@ func (o Options) inPrivate(record func(Options) (verdict.Run, error)) (out verdi
 	facts, err := record(private)
 
 	p := publisher{from: private.Dir, to: o.Dir, secrets: o.redactor()}
-	if err = errors.Join(err, p.publish()); err != nil {
+	unsaved := p.publish()
+	if err == nil && unsaved != nil && o.Share == nil { // a full disk hides no finding
+		if actual, err := private.judge(facts); err == nil {
+			out = redactRun(p.secrets, actual)
+		}
+	}
+	if err = errors.Join(err, unsaved); err != nil {
 		moved := strings.NewReplacer(p.from, p.to)
 		return out, p.secrets.Error(redact.Reword(err, moved.Replace))
 	}

@@ -267,6 +267,17 @@ cases:
           - {name: cannot be lost, env: {BROKEN: ""}, exit: 0, says: Passed}
           - {name: is work in the row that the request names, env: {BROKEN: "1"}, exit: 1, says: fines.paid}
 
+  - name: a report that cannot be written hides no finding
+    env: {BROKEN: "1"}
+    write:
+      idemstorm.yaml: |
+        <library>
+        request: {path: /threads, body: {reader: ann}}
+      load/index.html/taken: ""
+    run: idemstorm run race --out=load
+    exit: 1
+    says: [in threads, the reports may be incomplete]
+
   - name: a read replica lags
     env: {REPLICA_URL: "postgres://library@copy:5432/library"}
     with: {curl: "curl localhost:3000/mirrored-threads -H Idempotency-Key:1 --json {}"}

@@ -32,7 +32,7 @@ func TestTwoTestsCannotShareANamedFolder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Lock(dir); err == nil || !strings.Contains(err.Error(), "another test") {
+		if _, err := Lock(dir); err == nil || !strings.Contains(err.Error(), "another command") {
 			t.Errorf("the second test got %v", err)
 		}
 		unlock()

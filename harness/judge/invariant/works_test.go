@@ -111,17 +111,22 @@ func TestTwoIdsInTheAnswersOfOneKeyAreTwoExecutions(t *testing.T) {
 func TestARouteThatFailsOpenMayRunTwiceOnlyWhileItsStoreIsAway(t *testing.T) {
 	for name, c := range map[string]struct {
 		at            int64
-		lost          bool
+		lost, whole   bool
 		counted       int64
 		once, durable result.Status
 	}{
-		"in the outage":   {at: 10_500, counted: 1, once: result.Held, durable: result.Held},
-		"long after it":   {at: 30_000, once: result.Violated, durable: result.Held},
-		"without its row": {at: 10_500, lost: true, once: result.Held, durable: result.Violated},
+		"in the outage":    {at: 10_500, counted: 1, once: result.Held, durable: result.Held},
+		"with no database": {at: 10_500, whole: true, counted: 1, once: result.Held, durable: result.Held},
+		"long after it":    {at: 30_000, once: result.Violated, durable: result.Held},
+		"without its row":  {at: 10_500, lost: true, once: result.Held, durable: result.Violated},
 	} {
 		s := newKeyless(1)
 		s.usual("checkout")
-		s.fault(storePath, 10_000, 11_000)
+		away := storePath
+		if s.in.Contract.TiersByWork = c.whole; c.whole { // the database holds its keys too
+			away = databasePath
+		}
+		s.fault(away, 10_000, 11_000)
 		op := s.op(k1, 4, "checkout", "r")
 		if c.lost {
 			s.tell(op, c.at, s.rows+1)

@@ -23,7 +23,7 @@ func (s *session) amounts(ctx context.Context, pair Trial, executed Changes) (ap
 		return nil
 	}
 	saved := wholeNumbersIn(executed)
-	for _, field := range namedFields(s.service.Requests[0]) {
+	for _, field := range firstAndLastOfLists(namedFields(s.service.Requests[0])) {
 		amount, fraction, isNumber := field.Number()
 		if !isNumber || !saved[amount] || namesRow.MatchString(field.Key) || isElement(field) {
 			continue
@@ -40,6 +40,22 @@ func (s *session) amounts(ctx context.Context, pair Trial, executed Changes) (ap
 		approaches = append(approaches, a)
 	}
 	return approaches
+}
+
+var indexInName = regexp.MustCompile(`\b\d+\b`)
+
+// firstAndLastOfLists leaves out the lines between those two, so that a long order needs no more trials than a short one.
+func firstAndLastOfLists(fields []request.Field) (kept []request.Field) {
+	at := map[string][]int{}
+	for _, f := range fields {
+		name := indexInName.ReplaceAllString(f.Name, "*")
+		if len(at[name]) == 2 {
+			kept[at[name][1]] = f
+			continue
+		}
+		at[name], kept = append(at[name], len(kept)), append(kept, f)
+	}
+	return kept
 }
 
 func countAdded(c Changes) (rows int64) {

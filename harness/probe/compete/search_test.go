@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/tidwall/gjson"
@@ -171,5 +172,16 @@ func TestANumberOfRowsToWriteStaysSmall(t *testing.T) {
 				t.Errorf("%d pages, in rows: %v: found %v, and asked for up to %d, want %d", pages, savesPages, found, p.mostPages, want)
 			}
 		}
+	}
+}
+
+func TestOnlyTheFirstAndTheLastLineOfAListAreRaised(t *testing.T) {
+	sent := request.Request{Body: `{"tip": 9, "lines": [{"n": 1, "cents": 10}, {"n": 2, "cents": 20}, {"n": 3, "cents": 30}, {"n": 4}]}`}
+	var got []string
+	for _, f := range firstAndLastOfLists(namedFields(sent)) {
+		got = append(got, f.Value)
+	}
+	if slices.Sort(got); !slices.Equal(got, []string{"1", "10", "30", "4", "9"}) {
+		t.Errorf("got %q", got)
 	}
 }

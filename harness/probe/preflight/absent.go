@@ -2,17 +2,20 @@ package preflight
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // leaveOutCompanion goes on without a companion that we have proposed, and that cannot start.
 func (s *Setup) leaveOutCompanion() {
 	repairs := withoutAbsent(s.Reached.Err)
-	if repairs == nil {
+	if repairs == nil || s.startCompanionByScript() {
 		return
 	}
 	without, done := s.Best.with(repairs...)
@@ -23,6 +26,37 @@ func (s *Setup) leaveOutCompanion() {
 	if s.check == nil {
 		s.Reached = s.Try(without)
 	}
+}
+
+// startCompanionByScript tries the commands of the project that have the name of a companion which has ended at its
+// start. That of a container may need a build.
+func (s *Setup) startCompanionByScript() (started bool) {
+	broken, is := errors.AsType[testbed.BrokenError](s.Reached.Err)
+	if t := s.Best.Target; !is || !mayRunFound(t) {
+		return false
+	}
+	name := broken.Companion
+	commands := slices.DeleteFunc(s.untried(s.Best.Target.Project().Workers(s.Best.Target.Start.Command)), func(command string) bool {
+		return !strings.Contains(command, name)
+	})
+	for _, command := range commands[:min(len(commands), mostWays)] {
+		line := fmt.Sprintf("{name: %s, command: %s, found: true}", name, project.YAMLList(strings.Fields(command)))
+		c, done := s.Best.with(Repair{
+			Why: "The companion " + name + " ended at its start, and a script of its name starts.", Line: line,
+			edit: replacing(`(?m)^  - \{name: `+regexp.QuoteMeta(name)+`,.*`, func(target.Target) bool { return true }, literal("  - "+line)),
+		})
+		if !done {
+			continue
+		}
+		c, reached := s.prove(c)
+		if again, isBroken := errors.AsType[testbed.BrokenError](reached.Err); isBroken && again.Companion == name {
+			s.reject(command, c, reached)
+			continue
+		}
+		s.Best, s.Reached = c, reached
+		return true
+	}
+	return false
 }
 
 func withoutAbsent(ofStart error) []Repair {

@@ -323,13 +323,15 @@ func (p Project) Service(name string) (Service, error) {
 // NAME=value. A value that is meant for this machine comes before one for the container.
 func (p Project) Variables(s Service) (env []string) {
 	for _, name := range slices.Sorted(maps.Keys(s.Env)) {
-		value := s.Env[name]
+		value, applies := p.localValue(s.container, s.Env[name])
 		for _, source := range slices.Backward(p.Sources) {
 			if here := source.Values[name]; here != "" && !source.Other && source.Name != p.ComposeFile {
-				value = here
+				value, applies = here, true
 			}
 		}
-		env = append(env, name+"="+value)
+		if applies {
+			env = append(env, name+"="+value)
+		}
 	}
 	return env
 }

@@ -18,14 +18,31 @@ import (
 // container says where a service has the files of this machine.
 type container struct {
 	workdir string
-	mounts  []mount // each hides those after it
+	mounts  []mount  // each hides those after it
+	volumes []string // the paths at which any volume is mounted
 }
 
 func containerOf(c types.ServiceConfig, image stage) container {
 	volumes, copies := bindMounts(c), slices.Clone(image.copies)
 	slices.SortStableFunc(volumes, func(a, b mount) int { return len(b.target) - len(a.target) })
 	slices.Reverse(copies)
-	return container{path.Clean(cmp.Or(c.WorkingDir, image.workdir)), slices.Concat(volumes, copies)}
+	in := container{workdir: path.Clean(cmp.Or(c.WorkingDir, image.workdir)), mounts: slices.Concat(volumes, copies)}
+	for _, v := range c.Volumes {
+		in.volumes = append(in.volumes, path.Clean(v.Target))
+	}
+	return in
+}
+
+// localValue is a variable of a container for a process on this machine. A path into a volume that the project lacks
+// has no meaning here, so the service keeps its own default.
+func (p Project) localValue(in container, value string) (_ string, applies bool) {
+	if !path.IsAbs(value) || isFolder(path.Dir(value)) && path.Dir(value) != "/" || isFolder(value) {
+		return value, true
+	}
+	if found := p.origins(in, value); len(found) > 0 {
+		return filepath.Join(p.Dir, found[0]), true
+	}
+	return value, !slices.ContainsFunc(in.volumes, func(volume string) bool { return strings.HasPrefix(value+"/", volume+"/") })
 }
 
 func bindMounts(c types.ServiceConfig) (mounts []mount) {

@@ -26,3 +26,13 @@ func TestAWorkerGetsThePathsOfTheProjectForThoseOfItsContainer(t *testing.T) {
 		}
 	}
 }
+
+func TestAVariableGetsThePathOfTheProjectOrKeepsItsDefault(t *testing.T) {
+	p := read(t, map[string]string{"etc/shop.toml": "", "compose.yaml": `services: {api: {build: ., volumes: [./etc:/shop-etc, notes:/shop-notes],
+  environment: {A: /shop-etc/shop.toml, B: /shop-notes/notes.db, C: /api/v1}}}
+volumes: {notes: {}}`})
+	service, err := p.Service("api")
+	if got, want := strings.Join(p.Variables(service), " "), "A="+p.Dir+"/etc/shop.toml C=/api/v1"; err != nil || got != want {
+		t.Errorf("%s, want %s: %v", got, want, err)
+	}
+}

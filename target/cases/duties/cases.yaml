@@ -273,10 +273,27 @@ cases:
       idemstorm.yaml: |
         <library>
         request: {path: /threads, body: {reader: ann}}
-      load/index.html/taken: ""
-    run: idemstorm run race --out=load
+    run: sh -c "mkdir -p load/index.html/taken && idemstorm run race --out=load"
     exit: 1
     says: [in threads, the reports may be incomplete]
+
+  - name: a service may compare the bytes of a body
+    write:
+      idemstorm.yaml: |
+        <library>
+        request: {path: /exact-notes, body: {reader: ann, pages: 3}}
+    run: idemstorm run body-mismatch
+    exit: 0
+
+  - name: a worker that needs a build is started by its script
+    sets: rules
+    env: {BROKEN: ""}
+    write:
+      Procfile: "packer: node dist/packer.js\n"
+      package.json: '{"scripts": {"packer:worker": "node packer.js"}}'
+    with: {curl: "curl localhost:3000/orders -H Idempotency-Key:1 --json '{\"grams\": 40}'"}
+    exit: 0
+    says: packer:worker
 
   - name: a read replica lags
     env: {REPLICA_URL: "postgres://library@copy:5432/library"}

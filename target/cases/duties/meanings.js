@@ -1,11 +1,10 @@
 // Routes with a count, a column or an address whose meaning only an experiment shows.
 const { hash, randomUUID } = require('node:crypto');
-const Redis = require('ioredis');
 const { Pool } = require('pg');
 
 const { BROKEN, COUNTS_URL, REPLICA_URL } = process.env;
 const ignore = () => {};
-const counts = COUNTS_URL && new Redis(COUNTS_URL).on('error', ignore);
+const counts = COUNTS_URL && new (require('ioredis'))(COUNTS_URL).on('error', ignore);
 const replica = REPLICA_URL && new Pool({ connectionString: REPLICA_URL });
 replica?.on('error', ignore).on('connect', (client) => client.on('error', ignore));
 
@@ -76,6 +75,13 @@ module.exports = {
     await db.query('INSERT INTO notes VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET reader = $2', [key, hash('sha256', code)]);
     await save(db, key);
     return { headers: { 'X-Code': code } };
+  },
+
+  // It compares the bytes of two bodies. As at each route, invalid JSON gets 500.
+  async '/exact-notes'(db, body, key, reader, bytes) {
+    if (!key) return null;
+    await db.query('INSERT INTO notes VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, bytes]);
+    return (await db.query('SELECT FROM notes WHERE id = $1 AND reader = $2', [key, bytes])).rowCount ? {} : { status: 422 };
   },
 
   // It opens a session until it has the id of one, which an invented answer lacks.

@@ -139,7 +139,7 @@ require('node:http').createServer(async (request, response) => {
     const signature = () => `sha256=${createHmac('sha256', WEBHOOK_SECRET).update(body).digest('hex')}`;
     if (request.url === '/events' && request.headers['x-hub-signature-256'] !== signature()) return response.writeHead(401).end();
     db = await pool.connect();
-    const answer = await routes[request.url](db, JSON.parse(body || '{}'), request.headers['idempotency-key'], request.headers['x-reader']);
+    const answer = await routes[request.url](db, JSON.parse(body || '{}'), request.headers['idempotency-key'], request.headers['x-reader'], body);
     db.release();
     const { status = 200, headers, ...fields } = answer ?? { status: 400 };
     response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(JSON.stringify(fields));

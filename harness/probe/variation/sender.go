@@ -214,7 +214,7 @@ func (j judge) keepsAsName(t experiment) bool {
 }
 
 func (j judge) passesOn(a attempt) bool {
-	done := j.controls.Work(a.Changes)
+	done := j.placesIn(a.Changes)
 	return slices.ContainsFunc(a.Changes.Changes, func(c effect.Change) bool {
 		p, _ := j.controls.PlaceOf(c, "")
 		if !slices.ContainsFunc(done, func(at effect.Place) bool { return at.Table == p.Table }) {

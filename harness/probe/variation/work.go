@@ -14,21 +14,43 @@ type work struct {
 	controls *effect.Model
 	usual    []effect.Place // of each fresh request
 	main     []string       // the tables by which an execution is known
+
+	measured map[window][]effect.Place // the results of placesIn
+}
+
+// window identifies one by its changes.
+type window struct {
+	first *effect.Change
+	count int
 }
 
 func learnWork(controls *effect.Model) work {
-	return work{controls, controls.UsualWork(), controls.MainTables()}
+	return work{controls, controls.UsualWork(), controls.MainTables(), map[window][]effect.Place{}}
+}
+
+// placesIn lists the work of a window. Each rule asks for it, and a long order has hundreds of rows to measure.
+func (w work) placesIn(changes effect.Window) []effect.Place {
+	if len(changes.Changes) == 0 {
+		return nil
+	}
+	id := window{&changes.Changes[0], len(changes.Changes)}
+	places, known := w.measured[id]
+	if !known {
+		places = w.controls.Work(changes)
+		w.measured[id] = places
+	}
+	return places
 }
 
 // some reports whether a window has the main effect. If the controls show none, any work counts.
 func (w work) some(changes effect.Window) bool {
 	isMain := func(p effect.Place) bool { return len(w.main) == 0 || slices.Contains(w.main, p.Table) }
-	return slices.ContainsFunc(w.controls.Work(changes), isMain)
+	return slices.ContainsFunc(w.placesIn(changes), isMain)
 }
 
 // all reports whether a window has all the work of an execution.
 func (w work) all(changes effect.Window) bool {
-	seen := w.controls.Work(changes)
+	seen := w.placesIn(changes)
 	return len(w.usual) > 0 && !slices.ContainsFunc(w.usual, func(p effect.Place) bool { return !slices.Contains(seen, p) })
 }
 
@@ -48,7 +70,7 @@ func (w work) again(changes effect.Window) bool {
 // matches reports whether a window has all the usual work of another operation on the same rows. That may be less than
 // the work of the first one, which has added a row that later ones only change.
 func (w work) matches(changes, other effect.Window) bool {
-	done := w.controls.Work(other)
+	done := w.placesIn(other)
 	w.usual = slices.DeleteFunc(slices.Clone(w.usual), func(p effect.Place) bool { return !slices.Contains(done, p) })
 	return w.all(changes) && w.lasting(changes)
 }
@@ -56,7 +78,7 @@ func (w work) matches(changes, other effect.Window) bool {
 // declared reports whether a window has usual work that the target file allows only once, such as a payment.
 func (w work) declared(changes effect.Window) bool {
 	file := w.controls.Controls().Declared
-	return slices.ContainsFunc(w.controls.Work(changes), func(p effect.Place) bool {
+	return slices.ContainsFunc(w.placesIn(changes), func(p effect.Place) bool {
 		return slices.Contains(w.usual, p) && p.In(slices.Concat(file.Once, file.OnceCalls)) && !p.In(slices.Concat(file.MayRepeat, file.Drafts))
 	})
 }
@@ -73,7 +95,7 @@ func (w work) tables() string {
 
 // saved lists the values in the columns of some work. Of a number that has changed, it lists the difference too.
 func (w work) saved(changes effect.Window) map[effect.Place][]string {
-	values, done := map[effect.Place][]string{}, w.controls.Work(changes)
+	values, done := map[effect.Place][]string{}, w.placesIn(changes)
 	add := func(c effect.Change, path, value string) {
 		p, holdsWork := w.controls.PlaceOf(c, path)
 		if holdsWork && slices.ContainsFunc(done, func(at effect.Place) bool { return at.Table == p.Table }) {
@@ -89,6 +111,10 @@ func (w work) saved(changes effect.Window) map[effect.Place][]string {
 				add(c, d.Path.String(), by.RatString())
 			}
 		}
+	}
+	for p, list := range values {
+		slices.Sort(list)
+		values[p] = slices.Compact(list)
 	}
 	return values
 }
@@ -117,14 +143,21 @@ func follows(from, to, x, y string) bool {
 	if strings.EqualFold(from, x) && strings.EqualFold(to, y) {
 		return true
 	}
-	a, b, c, d := number(from), number(to), number(x), number(y)
-	return a != nil && b != nil && c != nil && d != nil && a.Mul(a, d).Cmp(b.Mul(b, c)) == 0
+	a, b := number(from), number(to)
+	if a == nil || b == nil {
+		return false
+	}
+	c, d := number(x), number(y)
+	return c != nil && d != nil && a.Mul(a, d).Cmp(b.Mul(b, c)) == 0
 }
 
 // number is nil for a text that is no plain number. Booleans are numbers in MySQL.
 func number(text string) *big.Rat {
-	if digit, isBool := map[string]string{"false": "0", "true": "1"}[text]; isBool {
-		text = digit
+	switch text {
+	case "false":
+		text = "0"
+	case "true":
+		text = "1"
 	}
 	if strings.Trim(text, "0123456789-./") != "" {
 		return nil

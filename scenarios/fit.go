@@ -40,7 +40,8 @@ func (s Scenario) Fitted(p Pace) Scenario {
 		switch {
 		case s.sweeps(ph.Name):
 			if p.Effects > 0 {
-				ph.Keys, ph.Clients = p.Effects+spareKeys, p.Effects+spareKeys
+				ph.Keys = (p.Effects + spareKeys) * max(1, len(ph.Mix))
+				ph.Clients = ph.Keys
 			}
 		case ph.RampTo != 0: // its rates are what it asks about
 		case ph.Loop == workload.Open:

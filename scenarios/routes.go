@@ -50,7 +50,11 @@ func (s Scenario) Over(t target.Target) Scenario {
 				ph.Mix[e.Name()] = 1
 			}
 		}
-		if ph.Keys > 0 && ph.Shape != "situations" && ph.Shape != "again" && len(ph.Mix) > 1 {
+		switch {
+		case len(ph.Mix) == 1:
+		case s.sweeps(ph.Name): // each route is swept by itself
+			ph.Shape, ph.Keys, ph.Clients = workload.Turns, ph.Keys*len(ph.Mix), ph.Clients*len(ph.Mix)
+		case ph.Keys > 0 && ph.Shape != "situations" && ph.Shape != "again":
 			ph.Keys = max(ph.Keys, keysOfRoute*len(ph.Mix))
 		}
 	}

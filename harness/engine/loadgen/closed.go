@@ -127,8 +127,11 @@ func (c *client) runAdmitted(ctx, more context.Context, j *job) {
 		c.run(ctx, more, j, d.now())
 		return
 	}
-	if ended, wanted := d.Admit(more, j.op.Phase); wanted {
-		ended(c.sender(0).run(ctx, more, attemptPlan{op: &j.op, n: 1, intended: d.now()}))
+	if ended, wanted := d.Admit(more, j.op.Phase, j.op.Route); wanted {
+		succeeded, attempts := c.sender(0).run(ctx, more, attemptPlan{op: &j.op, n: 1, intended: d.now()})
+		if ended(succeeded) && succeeded { // the success may hide a key that was left in progress
+			d.open.add(j.op, attempts)
+		}
 		return
 	}
 	d.finished.set(j.op.ID)

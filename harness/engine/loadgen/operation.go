@@ -11,7 +11,7 @@ import (
 
 // run makes the attempts of one operation by its retry policy. ctx ends with the run; more ends when the phase starts nothing more. An operation
 // with a key and without a final answer is left to settle.
-func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool) {
+func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool, attempts int) {
 	defer func() {
 		s.d.finished.set(t.op.ID)
 		s.d.progress.add(1)
@@ -26,7 +26,7 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool) 
 			a, meaning = s.attempt(ctx, t)
 		}
 		if s.d.isFinal(t.op, &a, meaning) {
-			return a.Status < http.StatusBadRequest
+			return a.Status < http.StatusBadRequest, t.n
 		}
 		// A client retries if there was no answer, or if the answer may change.
 		retry := a.Outcome != history.Returned || a.Status >= 500 || a.Status == 429 || meaning != contract.AnswerUnknown
@@ -41,10 +41,8 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool) 
 		}
 		t = attemptPlan{op: t.op, n: t.n + 1, intended: next}
 	}
-	if t.op.Key != "" && !t.op.Once {
-		s.d.open.add(*t.op, t.n)
-	}
-	return false
+	s.d.open.add(*t.op, t.n)
+	return false, t.n
 }
 
 // over reports whether nothing more is to be started. It checks both contexts because more ends a moment after ctx.

@@ -54,7 +54,8 @@ type Config struct {
 	// Enter waits until a phase that is planned for a time may start. leave is called at its end. Optional.
 	Enter func(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func())
 	// Admit waits until a single operation of a closed loop may be sent. One that is not wanted is left out. Optional.
-	Admit func(ctx context.Context, phase string) (ended func(succeeded bool), wanted bool)
+	// One that was struck is sent again while the run settles, also if it has succeeded.
+	Admit func(ctx context.Context, phase, route string) (ended func(succeeded bool) (struck bool), wanted bool)
 
 	Request time.Duration // how long one request takes alone; 0 if it is quick
 

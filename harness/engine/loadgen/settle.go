@@ -56,6 +56,9 @@ type openOp struct {
 }
 
 func (l *openList) add(o history.Operation, attempts int) {
+	if o.Key == "" || o.Once {
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.ops = append(l.ops, openOp{op: o, n: attempts})

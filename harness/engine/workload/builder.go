@@ -30,7 +30,7 @@ type Shape struct {
 }
 
 // Shapes are all shapes that a phase may name.
-var Shapes = []Shape{raceShape, againShape, stormShape, spellingsShape, trafficShape, malformedShape, rivalsShape, situationsShape, draftShape, heldShape, stalledShape}
+var Shapes = []Shape{raceShape, againShape, stormShape, spellingsShape, trafficShape, malformedShape, rivalsShape, situationsShape, draftShape, heldShape, stalledShape, turnsShape}
 
 func findShape(name string) (Shape, bool) {
 	i := slices.IndexFunc(Shapes, func(s Shape) bool { return s.Name == name })

@@ -76,7 +76,7 @@ func TestAFaultWithinAPhaseStrikesBeforeAQuickPhaseIsOver(t *testing.T) {
 			requests.Go(func() {
 				defer line.Enter(t.Context(), zero, "p", s)()
 				for range 5 {
-					line.Admit(t.Context(), "p")
+					line.Admit(t.Context(), "p", "")
 					time.Sleep(request)
 				}
 			})

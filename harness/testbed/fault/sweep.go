@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,7 +15,7 @@ import (
 
 // sweep is the injector of the kinds that strike after each durable effect. It admits the requests of a phase one at a
 // time, so that it knows whose effects it sees. Each request is struck after an effect that has not been tried yet.
-// A request that succeeds unharmed shows that none is left.
+// A request that succeeds unharmed shows that its route has none left.
 type sweep struct {
 	system  System
 	spec    Spec
@@ -25,24 +28,24 @@ type sweep struct {
 	stop    context.CancelFunc
 	release func() error
 
-	// Read after over is closed.
-	complete bool
-	err      error
+	err error // read after over is closed
 
 	mu      sync.Mutex
 	current *turn // nil between two requests
 	struck  map[place]bool
+	routes  map[string]*moment // of all that have asked for a turn: when none of its effects is left
 }
 
-// place is the n-th effect of a name in a request.
+// place is the n-th effect of a name in a request to a route.
 type place struct {
-	name string
-	n    int
+	route, name string
+	n           int
 }
 
 // turn is one request of a sweep.
 type turn struct {
-	ended  chan bool          // gets whether it succeeded
+	route  string
+	ended  chan bool          // gets whether it succeeded unharmed
 	held   chan durableEffect // gets the effect after which it waits for the kill
 	killed chan struct{}      // closed after the kill
 
@@ -61,7 +64,7 @@ const (
 
 func sweepWith(strike func(*sweep, durableEffect)) func(Spec, System) (Injector, error) {
 	return func(spec Spec, w System) (Injector, error) {
-		s := &sweep{system: w, spec: spec, strike: strike, turns: make(chan *turn), over: make(chan struct{}), struck: map[place]bool{}}
+		s := &sweep{system: w, spec: spec, strike: strike, turns: make(chan *turn), over: make(chan struct{}), struck: map[place]bool{}, routes: map[string]*moment{}}
 		replicas, err := findReplicas(spec, w)
 		if err == nil {
 			s.replica = replicas[0]
@@ -113,7 +116,7 @@ func (s *sweep) claim(e durableEffect) *turn {
 		return nil
 	}
 	t.seen[e.name]++
-	at := place{e.name, t.seen[e.name]}
+	at := place{t.route, e.name, t.seen[e.name]}
 	if s.struck[at] {
 		return nil
 	}
@@ -121,16 +124,38 @@ func (s *sweep) claim(e durableEffect) *turn {
 	return t
 }
 
-// follow sets the current request, and reports whether the one before was struck.
-func (s *sweep) follow(t *turn) (struck bool) {
+// follow sets the current request.
+func (s *sweep) follow(t *turn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	struck, s.current = s.current != nil && s.current.isStruck, t
+	s.current = t
+}
+
+// sweptOut is the moment from which a route needs no more requests.
+func (s *sweep) sweptOut(route string) *moment {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.routes[route] == nil {
+		s.routes[route] = newMoment()
+	}
+	return s.routes[route]
+}
+
+// end tells the sweep that a request has ended, and reports whether it was struck.
+func (s *sweep) end(t *turn, succeeded bool) (struck bool) {
+	s.mu.Lock()
+	struck = t.isStruck
+	unharmed := succeeded && !struck && s.current == t // it was followed to its end
+	s.mu.Unlock()
+	if unharmed {
+		s.sweptOut(t.route).set()
+	}
+	t.ended <- unharmed
 	return struck
 }
 
 func (s *sweep) run(ctx context.Context) {
-	for most := -1; ctx.Err() == nil && !s.complete && s.err == nil; {
+	for most := -1; ctx.Err() == nil && s.err == nil; {
 		s.awaitServer(ctx)
 		b := batch{sweep: s, most: most, killed: make(chan struct{})}
 		b.gather(ctx)
@@ -180,8 +205,8 @@ func (b *batch) await(ctx context.Context, t *turn) (goOn bool) {
 		}
 		b.slowest = max(b.slowest, time.Since(began))
 		goOn = !e.shared
-	case succeeded := <-t.ended:
-		if b.complete = !b.follow(nil) && succeeded; !b.complete {
+	case goOn = <-t.ended:
+		if b.follow(nil); !goOn {
 			_ = wait(ctx, time.Now(), noticedWithin)
 		}
 	case <-b.ifHolding(time.Second + 3*b.slowest): // it waits for a held one: for a lock, a thread or a connection
@@ -200,9 +225,9 @@ func (b *batch) ifHolding(d time.Duration) <-chan time.Time {
 	return time.After(d)
 }
 
-// Admit waits until an operation of a phase may be sent. wanted is false if the fault of the phase needs no more. The
-// caller calls ended when the operation has ended.
-func (t *Timeline) Admit(ctx context.Context, phase string) (ended func(succeeded bool), wanted bool) {
+// Admit waits until an operation of a phase may be sent. wanted is false if the fault of the phase needs no more of
+// its route. The caller calls ended when the operation has ended, and learns whether that fault has struck it.
+func (t *Timeline) Admit(ctx context.Context, phase, route string) (ended func(succeeded bool) (struck bool), wanted bool) {
 	t.countOperation(phase)
 	for _, f := range t.faults {
 		s, sweeps := f.injector.(*sweep)
@@ -211,25 +236,35 @@ func (t *Timeline) Admit(ctx context.Context, phase string) (ended func(succeede
 		}
 		select {
 		case turn := <-s.turns:
+			turn.route = route
 			s.follow(turn)
-			return func(succeeded bool) { turn.ended <- succeeded }, true
+			return func(succeeded bool) bool { return s.end(turn, succeeded) }, true
+		case <-s.sweptOut(route).done:
 		case <-s.over:
 		case <-ctx.Done():
 		}
 		return nil, false
 	}
-	return func(bool) {}, true
+	return func(bool) bool { return false }, true
 }
 
 // Coverage says what the faults that strike after each effect have left out. It is called after Run. A doubt keeps the
 // run from passing; notChecked is out of their reach.
 func (t *Timeline) Coverage() (doubts, notChecked []string) {
 	for _, f := range t.faults {
-		switch s, sweeps := f.injector.(*sweep); {
-		case !sweeps:
-		case !s.complete:
+		s, sweeps := f.injector.(*sweep)
+		if !sweeps {
+			continue
+		}
+		left := slices.DeleteFunc(slices.Sorted(maps.Keys(s.routes)), func(route string) bool { return !s.routes[route].at.IsZero() })
+		switch {
+		case len(left) > 0 || len(s.routes) == 0:
+			of := ""
+			if len(s.routes) > 1 {
+				of = " to " + strings.Join(left, ", ")
+			}
 			doubts = append(doubts, fmt.Sprintf("fault %d, %s, struck after %d durable effects, and a request may have more: "+
-				"no later request of phase %s succeeded", f.ID, f.Spec.Kind, s.Hits(), f.Spec.Phase))
+				"no later request of phase %s%s succeeded", f.ID, f.Spec.Kind, s.Hits(), f.Spec.Phase, of))
 		case s.Hits() == 0:
 			notChecked = append(notChecked, f.Spec.Kind+" struck nothing, because the proxies saw no write of a request")
 		}

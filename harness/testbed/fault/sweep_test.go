@@ -11,9 +11,15 @@ import (
 	"time"
 )
 
-// swept lets the requests of a phase, each with the same effects, run under a fault. It returns the number of effects
-// that each request had when it was struck, in rising order, and the number of processes that died under them.
+// swept is sweptRoutes for one route.
 func swept(t *testing.T, kind Kind, keys, threads int, effects ...string) (timeline *Timeline, after []int, kills int) {
+	t.Helper()
+	return sweptRoutes(t, kind, keys, threads, map[string][]string{"pay": effects})
+}
+
+// sweptRoutes lets some requests to each route, with the effects of that route, run under a fault. It returns the number of effects
+// that each request had when it was struck, in rising order, and the number of processes that died under them.
+func sweptRoutes(t *testing.T, kind Kind, keys, threads int, routes map[string][]string) (timeline *Timeline, after []int, kills int) {
 	t.Helper()
 	replica := startReplicas(t, 1)
 	spec := Spec{Kind: kind.Name, For: time.Second, Phase: "sweep", Replica: 1}
@@ -28,7 +34,7 @@ func swept(t *testing.T, kind Kind, keys, threads int, effects ...string) (timel
 	var mu sync.Mutex
 	var clients sync.WaitGroup
 	dead, pool := map[int]bool{}, make(chan struct{}, threads)
-	request := func() (succeeded bool) {
+	request := func(effects []string) (succeeded bool) {
 		process := replica[0].Process()
 		select {
 		case pool <- struct{}{}:
@@ -52,12 +58,14 @@ func swept(t *testing.T, kind Kind, keys, threads int, effects ...string) (timel
 		}
 		return true
 	}
-	for range keys {
-		clients.Go(func() {
-			if ended, wanted := timeline.Admit(t.Context(), "sweep"); wanted {
-				ended(request())
-			}
-		})
+	for route, effects := range routes {
+		for range keys {
+			clients.Go(func() {
+				if ended, wanted := timeline.Admit(t.Context(), "sweep", route); wanted {
+					ended(request(effects))
+				}
+			})
+		}
 	}
 	clients.Wait()
 	if err := s.Heal(t.Context()); err != nil || !replica[0].Running() {
@@ -77,6 +85,20 @@ func TestASweepStrikesOnceAfterEachEffectAlsoOfTheSameName(t *testing.T) {
 		if kills > 1 {
 			t.Errorf("%s needed %d starts", kind.Name, kills)
 		}
+	}
+}
+
+func TestASweepStrikesEachRouteToItsEnd(t *testing.T) {
+	routes := map[string][]string{"log in": {}, "deposit": {"claim"}, "order": {"claim", "stock", "answer"}}
+	for _, kind := range []Kind{replicaKillAfterEffects, pathDownAfterEffects} {
+		timeline, after, _ := sweptRoutes(t, kind, 8, 8, routes)
+		if doubts, _ := timeline.Coverage(); !slices.Equal(after, []int{1, 1, 2, 3}) || len(doubts) > 0 {
+			t.Errorf("%s struck after %v: %v", kind.Name, after, doubts)
+		}
+	}
+	timeline, _, _ := sweptRoutes(t, pathDownAfterEffects, 2, 8, routes)
+	if doubts, _ := timeline.Coverage(); len(doubts) != 1 || !strings.Contains(doubts[0], "phase sweep to order succeeded") {
+		t.Errorf("with too few keys for one route: %v", doubts)
 	}
 }
 
@@ -109,13 +131,13 @@ func TestAnInterruptedSweepLetsHeldRequestsGo(t *testing.T) {
 	if err := s.Inject(ctx); err != nil {
 		t.Fatal(err)
 	}
-	timeline.Admit(ctx, "sweep")
+	timeline.Admit(ctx, "sweep", "pay")
 	time.AfterFunc(10*time.Millisecond, interrupt)
 	s.strike(s, durableEffect{name: "a"})
 	if err := s.Heal(ctx); err != nil {
 		t.Error(err)
 	}
-	if _, wanted := timeline.Admit(t.Context(), "sweep"); wanted {
+	if _, wanted := timeline.Admit(t.Context(), "sweep", "pay"); wanted {
 		t.Error("a request is admitted after the end")
 	}
 }

@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"context"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -48,5 +49,23 @@ func TestNoClaimIsAwaitedIfAKeyThatHasSucceededStaysRefused(t *testing.T) {
 	r.Settle = Settle{Within: time.Hour, Every: time.Millisecond}
 	if r.drive(t); len(r.result.Unsettled) != 3 {
 		t.Errorf("%d keys are open, want 3", len(r.result.Unsettled))
+	}
+}
+
+func TestARequestThatWasStruckIsSentAgainAlthoughItSucceeded(t *testing.T) {
+	for struck, want := range map[bool]int64{false: 3, true: 6} {
+		var requests atomic.Int64
+		url := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			requests.Add(1)
+			ok(w, r)
+		})
+		r := setUp(t, []string{url}, race(3, 1, 1))
+		r.Settle = Settle{Within: time.Hour, Every: time.Millisecond}
+		r.Admit = func(context.Context, string, string) (func(bool) bool, bool) {
+			return func(bool) bool { return struck }, true
+		}
+		if r.drive(t); requests.Load() != want || len(r.result.Unsettled) > 0 {
+			t.Errorf("struck %v: %d requests, want %d; open: %v", struck, requests.Load(), want, r.result.Unsettled)
+		}
 	}
 }

@@ -289,11 +289,11 @@ cases:
     sets: rules
     env: {BROKEN: ""}
     write:
-      Procfile: "packer: node dist/packer.js\n"
-      package.json: '{"scripts": {"packer:worker": "node packer.js"}}'
+      Procfile: "worker: node dist/packer.js\n"
+      package.json: '{"scripts": {"worker": "node packer.js"}}'
     with: {curl: "curl localhost:3000/orders -H Idempotency-Key:1 --json '{\"grams\": 40}'"}
     exit: 0
-    says: packer:worker
+    says: a script of its name starts
 
   - name: a read replica lags
     env: {REPLICA_URL: "postgres://library@copy:5432/library"}

@@ -273,7 +273,8 @@ cases:
       idemstorm.yaml: |
         <library>
         request: {path: /threads, body: {reader: ann}}
-    run: sh -c "mkdir -p load/index.html/taken && idemstorm run race --out=load"
+      taken.sh: mkdir -p load/index.html/taken && exec "$@"
+    run: sh taken.sh idemstorm run race --out=load
     exit: 1
     says: [in threads, the reports may be incomplete]
 

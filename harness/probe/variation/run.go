@@ -52,10 +52,10 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, others iter.Se
 	f.Number, f.OfMail = SharedID(r.Target)
 	if !f.NoWork && len(s.Observer.Facts().Missing) == 0 {
 		r.Patience = patience
-		if Applies(r.Target) {
+		if f.OnlySenders = !Applies(r.Target); !f.OnlySenders {
 			f.Left, err = r.tryAll(ctx)
 		}
-		if f.OnlySenders = !Applies(r.Target); err == nil && (f.OnlySenders || f.Number != "" && len(r.recorded) > 0) {
+		if err == nil && (f.OnlySenders || f.Number != "" && len(r.recorded) > 0) {
 			var left int
 			left, err = r.trySenders(ctx, s.Accounts.Users)
 			f.Left = max(f.Left, left)

@@ -54,8 +54,10 @@ func (x *crashRun) rememberData(ctx context.Context) error {
 		}
 		x.forget = append(x.forget, forget)
 		x.lag = append(x.lag, func(on bool) {
-			if lag(); on {
+			if on {
 				lag(addresses...)
+			} else {
+				lag()
 			}
 		})
 	}

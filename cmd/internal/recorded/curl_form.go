@@ -62,7 +62,7 @@ func optionsOfPart(text string) map[string]string {
 	return options
 }
 
-// nameOfPart is the name of its entry in a target file, with all in which curl would differ from that file's defaults.
+// nameOfPart is the name of a part in a target file. It adds the number, file name and type where curl's differ from ours.
 func (c *curlRequest) nameOfPart(name string, isFile bool, value string, options map[string]string) (entry string) {
 	typeOf := func(file string) string { return curlTypes[strings.ToLower(filepath.Ext(file))] }
 	filename, kind := options["filename"], cmp.Or(options["type"], typeOf(options["filename"]))

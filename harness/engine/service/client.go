@@ -42,7 +42,7 @@ type Client struct {
 	Seed     uint64        // of the keys. It is drawn, because a store may outlive the run
 	Patience time.Duration // bound on one request; default AskWithin
 	Alike    bool          // see target.Values
-	Hasty    bool          // it waits for no rate limit, and returns that answer
+	Hasty    bool          // it returns the answer of a rate limit, and does not wait
 	// Doubled are the ids of the executions of a single request, if the service has executed one several times.
 	Doubled []string
 	// Captured lists executions from the captured changes, if the target file has no evidence; it may be nil.

@@ -28,8 +28,8 @@ func (s *Setup) leaveOutCompanion() {
 	}
 }
 
-// startCompanionByScript tries the commands of the project that have the name of a companion which has ended at its
-// start. That of a container may need a build.
+// startCompanionByScript replaces a companion that has ended at its start by a script of the same name. The command of
+// a container may need a build that nobody has made.
 func (s *Setup) startCompanionByScript() (started bool) {
 	broken, is := errors.AsType[testbed.BrokenError](s.Reached.Err)
 	if t := s.Best.Target; !is || !mayRunFound(t) {

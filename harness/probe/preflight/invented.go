@@ -32,7 +32,7 @@ type invented struct {
 	tables      map[string]bool // that these change
 	worksBeside bool            // see effect.Model.WorksBesideCalls
 
-	savesOnlyKey bool // an invented answer may be why
+	savesOnlyKey bool // the request saves only its key, perhaps because of an invented answer
 }
 
 func inventedIn(o *observe.Observer) invented {

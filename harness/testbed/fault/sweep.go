@@ -33,7 +33,7 @@ type sweep struct {
 	mu      sync.Mutex
 	current *turn // nil between two requests
 	struck  map[place]bool
-	routes  map[string]*moment // of all that have asked for a turn: when none of its effects is left
+	routes  map[string]*moment // has each route that has asked for a turn; see sweptOut
 }
 
 // place is the n-th effect of a name in a request to a route.

@@ -281,7 +281,8 @@ var drawsRandom = regexp.MustCompile(`(?i)\b(uuid(gen|[47])?|(new-?)guid|openssl
 // outputOf stands for the output of a command. A random value becomes a UUID that is generated for each key.
 func (s *shell) outputOf(c *syntax.CmdSubst) string {
 	if len(c.Stmts) == 1 && program(c.Stmts[0]) == "cat" {
-		if text, known := s.printedBy(c.Stmts[0]); known && (json.Valid([]byte(text)) || strings.Contains(text, "&")) { // any other file may hold a credential
+		text, known := s.printedBy(c.Stmts[0])
+		if known && json.Valid([]byte(text)) && strings.ContainsAny(strings.TrimSpace(text)[:1], "{[") { // a bare value may be a credential
 			return text
 		}
 	}

@@ -74,7 +74,9 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	}
 	lost := stillMissing(slices.Concat(unsure, missing), point.Outcome)
 	rest := "Not done: " + cmp.Or(list(missing), nothing) + "."
-	if len(lost) > 0 {
+	if point.Outcome.Violated[0].Stored { // a later statement may have run, with other values
+		rest = "Then the service saved the failure."
+	} else if len(lost) > 0 {
 		rest = "Missing at the end: " + list(lost) + "."
 	} else if len(unsure) > 0 {
 		rest += " Perhaps done: " + list(unsure) + "."
@@ -206,6 +208,10 @@ func (p crashed) explain() (conclusion, advice string) {
 			return "The claim stayed, and no retry took it over.", claimWithWork
 		}
 		return "The claim stayed, and no retry took it over.", expireClaim
+	case worst.Stored && has(p.durable, (*access).isCall):
+		return "The other service carried out the call, and no retry can learn that.", stayOpen
+	case worst.Stored:
+		return "No retry does the work, although the fault is over.", freeAfterError
 	case worst.Invariant == "recovers" && p.Final == "failed" && p.Tries > 2:
 		return "The fault was over, so the service has kept the failure: it stored the error as the answer, or it still uses a broken connection.", ""
 	case worst.Invariant == "executed-not-refused" && has(p.durable, (*access).isCall):
@@ -269,5 +275,6 @@ func (p crashed) savedWithoutJob() string {
 
 const (
 	refuseWithoutKeyStore = "Answer 503 if the key cannot be claimed. If the route may run twice then, name it under may_fail_open."
+	freeAfterError        = "Store only answers that a retry cannot change. After an error of a store or another service, leave the key open."
 	completeWithWork      = "Complete the key in the transaction of the work."
 )

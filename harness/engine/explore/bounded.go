@@ -122,7 +122,7 @@ func (w *boundedWalk) choose(n int, m Moment, _ effect) (int, bool, error) {
 // isFree reports whether the place of a step in the schedule means nothing. That needs a reduction, which releases a
 // local step such as BEGIN at once. Without one, free switches would multiply the schedules of each bound.
 func (w *boundedWalk) isFree(step schedule.Step) bool {
-	return w.search.opts.Reduce && step.Footprint.Local()
+	return step.InLoop || w.search.opts.Reduce && step.Footprint.Local()
 }
 
 func (w *boundedWalk) preempts(m Moment, step schedule.Step) bool {

@@ -136,8 +136,9 @@ func (c *crash) byClass(stopped context.Context) error {
 		}))
 	}
 	if c.plan.ByClass && c.plan.Short {
-		plan[restRound] = oneForFurtherSteps(plan[restRound], plan[classRound])
-		plan[classRound] = append(plan[classRound], planDeadlocks(c.named, c.plan.Faults, slices.Concat(plan[:]...))...)
+		plan[restRound] = c.withoutMiddleTurns(oneForFurtherSteps(plan[restRound], plan[classRound]))
+		deadlocks := planDeadlocks(c.named, c.plan.Faults, slices.Concat(plan[:]...))
+		plan[classRound] = append(plan[classRound], c.withoutMiddleTurns(deadlocks)...)
 	}
 	if c.plan.onlyFirst {
 		plan = keepFirst(plan, c.named)

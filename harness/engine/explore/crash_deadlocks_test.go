@@ -29,3 +29,26 @@ func TestEachWriteAfterTheFirstOfATransactionGetsADeadlock(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheEndsOfALoopGetErrorsAndSwitches(t *testing.T) {
+	const turns = 50
+	insert := schedule.Step{Store: schedule.Postgres, Kind: schedule.Statement, SQL: "INSERT INTO lines VALUES ($1)", Writes: true, InTransaction: true}
+	var c crash
+	var points []plannedPoint
+	var switches []int
+	run, actor := scheduleRun{stage: &Stage{loops: shape{times: map[string]int{textOf(insert): turns}}}}, new(actorState)
+	for n := range turns {
+		c.named, points = append(c.named, namedStep{Step: insert}), append(points, plannedPoint{step: n})
+		step := insert
+		if run.sampleTurn(actor, &step); !step.InLoop {
+			switches = append(switches, n)
+		}
+	}
+	var struck []int
+	for _, p := range c.withoutMiddleTurns(points) {
+		struck = append(struck, p.step)
+	}
+	if want := []int{0, 1, 48, 49}; !slices.Equal(struck, want) || !slices.Equal(switches, want) || len(c.result.NotChecked) != 1 {
+		t.Errorf("errors at %v, switches at %v, want %v; not checked: %q", struck, switches, want, c.result.NotChecked)
+	}
+}

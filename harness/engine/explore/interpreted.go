@@ -142,6 +142,7 @@ func (r *scheduleRun) interpretedEnded(w connection, s *step.Step, o step.Outcom
 	if h == nil {
 		r.follow(w, func(followed step.Session) { followed.Ended(s, o, nil) })
 		r.passed(s.Native)
+		r.wroteOpenly = r.wroteOpenly || r.open && o.Wrote
 		return nil
 	}
 	var result step.Result

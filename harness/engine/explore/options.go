@@ -87,11 +87,8 @@ func (o Options) canonical(step schedule.Step, held []schedule.Step, begun []boo
 
 // findLocalStep finds a step that no other session can see. Releasing it at once loses no order, since it commutes with all steps of the others.
 func (o Options) findLocalStep(m Moment, begun []bool) (choice int, ok bool) {
-	if !o.Reduce {
-		return 0, false
-	}
 	for i, step := range m.Held {
-		if step.Footprint.Local() && o.canonical(step, m.Held, begun) {
+		if step.InLoop || o.Reduce && step.Footprint.Local() && o.canonical(step, m.Held, begun) {
 			return i, true
 		}
 	}

@@ -35,3 +35,14 @@ func FailedStatements(s *Stage) (failed []string) {
 	}
 	return failed
 }
+
+// WroteAfterFault reports whether the request of the latest crash point has changed a store after its fault.
+func WroteAfterFault(s *Stage) bool {
+	r := s.latest.Load()
+	if r == nil {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.wroteOpenly
+}

@@ -23,22 +23,23 @@ type scheduleRun struct {
 	acting   sync.WaitGroup // the actors' goroutines
 	looking  sync.RWMutex   // held while the harness looks whether work is saved; steps that pass unheld wait for it
 
-	mu       sync.Mutex // guards what follows
-	open     bool       // every step passes unheld
-	wrote    bool       // see outwaitTimer
-	heldUp   bool       // see holdsUpConnection
-	kept     bool       // a late step will end the schedule
-	actors   []*actorState
-	steps    map[any]*heldStep   // those that have not ended, by what the proxy has received
-	unheld   map[any]*actorState // the same for those that pass; see hurried
-	sessions map[connection]*session
-	turn     int             // the actor whose step was released last
-	events   Moment          // what has happened since the last moment
-	changes  int             // counts changes
-	expiring []expiryKey     // keys that have expired in this schedule or may do so
-	took     []schedule.Step // those that have ended
-	replied  []reply         // the steps of stores, in the order in which they have ended
-	lasting  lastingFault
+	mu          sync.Mutex // guards what follows
+	open        bool       // every step passes unheld
+	wrote       bool       // see outwaitTimer
+	heldUp      bool       // see holdsUpConnection
+	kept        bool       // a late step will end the schedule
+	actors      []*actorState
+	steps       map[any]*heldStep   // those that have not ended, by what the proxy has received
+	unheld      map[any]*actorState // the same for those that pass; see hurried
+	sessions    map[connection]*session
+	turn        int             // the actor whose step was released last
+	events      Moment          // what has happened since the last moment
+	changes     int             // counts changes
+	expiring    []expiryKey     // keys that have expired in this schedule or may do so
+	took        []schedule.Step // those that have ended
+	wroteOpenly bool            // a step has changed something since all were let pass
+	replied     []reply         // the steps of stores, in the order in which they have ended
+	lasting     lastingFault
 	// saved tells whether the work of the first actor is there, once a fault has struck it that its server survives; nil if that cannot be told.
 	saved func(context.Context, Case) bool
 	// blocked caches which statements wait for which actors. A statement waits until a transaction ends, and asking the database takes longer
@@ -48,11 +49,12 @@ type scheduleRun struct {
 
 // actorState is the state of one actor in a schedule.
 type actorState struct {
-	held      []*heldStep   // waiting to be released
-	sent      []*heldStep   // with the database
-	resume    chan struct{} // close it to pass on the end of an answer that is kept back; nil if none is
-	conns     []connection  // connections used, in that order
-	unheld    int           // with the database, see hurried
+	held      []*heldStep    // waiting to be released
+	sent      []*heldStep    // with the database
+	resume    chan struct{}  // close it to pass on the end of an answer that is kept back; nil if none is
+	conns     []connection   // connections used, in that order
+	turns     map[string]int // its writes so far, by form; see sampleTurn
+	unheld    int            // with the database, see hurried
 	started   bool
 	steps     int                  // how many steps were held so far
 	play      *Play                // set when the actor has its answer
@@ -226,6 +228,7 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 	}
 	h.step.Actor, h.release, a.last = actor, make(chan wire.Action, 1), h.step.SQL
 	h.process = g.process
+	r.sampleTurn(a, &h.step)
 	if g.process.called.Load() && g.job == nil {
 		h.step.Sender = g.process.kind
 	}

@@ -50,6 +50,7 @@ type Stage struct {
 	opts    StageOptions
 	stores  *store.Set
 	tallies []string // see KeepTallies
+	loops   shape    // see SampleLoops
 	locking sync.Map // has each *Job that WritesExpiringKey
 
 	addresses addressUses

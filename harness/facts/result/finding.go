@@ -41,6 +41,7 @@ type Violation struct {
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
+	Stored     bool `json:"stored,omitempty"`      // the service has saved the error of a fault as its answer
 	OfAnswer   bool `json:"of_answer,omitempty"`   // only an answer is wrong, and no contract promises another one
 
 	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; default: the invariant
@@ -53,9 +54,10 @@ type Violation struct {
 // workChecks are the invariants that compare the work with what the clients have asked for.
 var workChecks = []string{"at-most-once", "acked-durable", "money-conserved", "order-audit-match", "zombie-fenced", "serializable"}
 
-// DoublesOrLoses reports whether a violation shows doubled or lost work. Only such a violation ends a test.
+// DoublesOrLoses reports whether a violation shows doubled or lost work, or a call that is saved as failed although it
+// was carried out. Only such a violation ends a test.
 func DoublesOrLoses(violated ...Violation) bool {
-	return slices.ContainsFunc(violated, func(v Violation) bool { return slices.Contains(workChecks, v.Invariant) })
+	return slices.ContainsFunc(violated, func(v Violation) bool { return slices.Contains(workChecks, v.Invariant) || v.Stored && v.Called })
 }
 
 // MayFail reports whether a violation is more than a wrong answer. A test that has only the others may still pass, so

@@ -19,6 +19,7 @@ type Step struct {
 	Counts    bool      `json:"counts,omitempty"` // it asks its store for a number of rows
 
 	InTransaction bool `json:"in_transaction,omitempty"` // it is part of a transaction that does not end by itself
+	InLoop        bool `json:"-"`                        // it is in the middle of a loop, where a short test makes no switch
 	Uncontested   bool `json:"-"`                        // the commit of its transaction is known to lose no conflict
 	Role          Role `json:"role,omitempty"`
 

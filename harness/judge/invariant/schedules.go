@@ -83,6 +83,9 @@ type ScheduleFacts struct {
 	Unjudged   *effect.Window      `json:"unjudged,omitempty"` // in place of Changes if the verdict needs none; only for the headline
 	Guess      *Guess              `json:"guess,omitempty"`    // came without its work; Events have it as a lost answer
 
+	// Stored says that the service has saved the error of a crash point, and repeats it at any age of the key.
+	Stored bool `json:"stored,omitempty"`
+
 	// LikeRepetition says that the last retry of a crash point got the answer of a repetition, and that no work is missing.
 	LikeRepetition bool `json:"like_repetition,omitempty"`
 
@@ -119,6 +122,8 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 				j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: broken.Sentence, Harms: broken.Harms, Lasting: f.End == nil})
 			}
 		case id == recovers.ID && f.Recovery <= 0:
+		case id == recovers.ID && found.Status == result.Violated && f.Stored && !found.Violations[0].OfAnswer:
+			j.Violated = append(j.Violated, f.storedFailure(found.Violations[0]))
 		case id == idAtMostOnce && found.Status == result.Violated && f.Changes != nil:
 			j.violateAs(id, withWorstPlace(found.Violations[0], controls.Compare(*f.Changes).Differences))
 		case id == idAtMostOnce && found.Status == result.Violated && f.Unjudged != nil && controls != nil:
@@ -177,6 +182,17 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	return effects
 }
 
+// storedFailure says what is wrong with a key that has no final answer since its error is saved.
+func (f ScheduleFacts) storedFailure(open violation) schedule.Violation {
+	harm := "The service saved an error as its answer, so no retry can finish the operation"
+	if len(f.Calls) > 0 {
+		harm = f.Calls[0] + " was carried out, and the service saved it as failed"
+	}
+	v := detailed(recovers.ID, harm, "Each retry got the error of the first request, at any age of its key.")
+	v.Stored, v.Called, v.Harms = true, len(f.Calls) > 0, open.Harms
+	return v
+}
+
 // askAboutMail is for a job that has sent its mail again after a fault. Each job that never loses a mail may do that, so
 // it fails only if the target file has chosen the other risk. controls may be nil.
 func (f ScheduleFacts) askAboutMail(controls *effect.Model) (q result.Question, asks bool) {
@@ -201,6 +217,7 @@ func (f ScheduleFacts) withExecution(c contract.Contract, controls *effect.Model
 		route, _ := c.Route(op.Route)
 		set.Orders = []evidence.Order{{
 			ID: executionInChanges, Execution: executionInChanges, User: op.User, Endpoint: route.Scope(), Key: op.Key,
+			Columns: map[string]string{"table": strings.Join(controls.MainTables(), " and "), "key": op.Key, "id": executionInChanges},
 		}}
 	}
 	return set

@@ -25,6 +25,11 @@ const (
 
 // awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
 func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+	plays, stored := x.askForStored(ctx, c, plays)
+	if stored {
+		x.storedKey = c.Key
+		return plays
+	}
 	began, patience := time.Now(), x.Patience()
 	usual := time.Duration(x.longestClaim.Load()) + blockedAfter
 	waiting, giveUp := context.WithCancel(ctx)

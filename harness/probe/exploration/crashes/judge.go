@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 )
 
 // judgePoint concludes a crash point whose key has settled.
@@ -34,6 +35,9 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		}
 		if x.RepeatsKnownError(p.plays, p.isLikeRepetition || slices.ContainsFunc(slices.Concat(beside.Plays, p.plays), x.Succeeded)) {
 			p.facts.Recovery = 0
+		}
+		if p.facts.Stored = x.Observer.Active() && x.storedKey != "" && x.storedKey == c.Key && x.IsOpen(p.plays[0]); p.facts.Stored {
+			p.facts.Recovery, x.storedKey = min(p.facts.Recovery, rig.LongEnough), ""
 		}
 		p.facts.StruckJob = x.Stage.ActingProcess() != nil
 		all := slices.Concat(beside.Plays, p.plays)

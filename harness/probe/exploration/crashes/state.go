@@ -45,4 +45,6 @@ type claims struct {
 	suspected    atomic.Bool  // a key has outlasted that, and its point is not judged yet
 	waitsAnew    bool         // the open point was given up, and runs again without shortcuts
 	skipsAgeing  bool         // for that run
+	storedErrors []int        // the statuses that askForStored has found
+	storedKey    string       // the latest key that has such an error
 }

@@ -17,6 +17,7 @@ import (
 type ageing struct {
 	Ages      bool // the test asks for it, and it has not failed
 	Aged      bool // the claims of the open window were set back
+	Outlasted bool // its key has stayed open at each age, or has no time that could age
 	waitsOnce bool // the next claim gets its real time
 	hasAged   bool // a retry has taken over an aged claim
 }
@@ -78,10 +79,12 @@ func (a *ageing) outlast(ctx context.Context, keys claimedKeys, c explore.Case, 
 	for limit = limit.Truncate(time.Second); waits() && age < limit && ctx.Err() == nil; retry() {
 		by := min(max(age, FirstAge), limit-age)
 		if age += by; !keys.backdate(ctx, by, age) && !a.Aged {
+			a.Outlasted = true
 			return play
 		}
 		a.Aged = true
 	}
+	a.Outlasted = waits() && ctx.Err() == nil
 	if a.Ages = !keys.IsOpen(play); a.Ages {
 		a.hasAged = true
 		news := calibration.Calibration{ClaimsAge: true}

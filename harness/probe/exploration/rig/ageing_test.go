@@ -22,7 +22,7 @@ func TestAClaimAgesInGrowingStepsWhileItsRetriesWait(t *testing.T) {
 	}{
 		"no claim":               {events: "201", after: ageing{Ages: true}},
 		"the service frees it":   {claim: fakeClaim{lasts: time.Hour, hasTimes: true, freedAt: 2}, events: "409 201", after: ageing{Ages: true}},
-		"it has no times":        {claim: fakeClaim{lasts: time.Hour}, events: "409 409", after: ageing{Ages: true}},
+		"it has no times":        {claim: fakeClaim{lasts: time.Hour}, events: "409 409", after: ageing{Ages: true, Outlasted: true}},
 		"it is owed a real wait": {claim: fakeClaim{lasts: time.Second, hasTimes: true}, waitsOnce: true, events: "409 409", after: ageing{Ages: true}},
 		"it expires": {
 			claim:  fakeClaim{lasts: 5 * time.Second, hasTimes: true},
@@ -30,7 +30,7 @@ func TestAClaimAgesInGrowingStepsWhileItsRetriesWait(t *testing.T) {
 		},
 		"it outlasts the limit": {
 			claim:  fakeClaim{lasts: time.Hour, hasTimes: true},
-			events: "409 409 2s 409 2s 409 4s 409 2s 409", after: ageing{Aged: true},
+			events: "409 409 2s 409 2s 409 4s 409 2s 409", after: ageing{Aged: true, Outlasted: true},
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {

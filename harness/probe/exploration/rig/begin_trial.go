@@ -13,7 +13,7 @@ import (
 // BeginTrial begins the operation of a schedule, a round or a crash point.
 func (x *Rig) BeginTrial(ctx context.Context) (c explore.Case, err error) {
 	if x.Observer.Active() { // otherwise earlier trials may still be judged
-		x.Window, x.Aged, x.DidAllWork = nil, false, false
+		x.Window, x.Aged, x.Outlasted, x.DidAllWork = nil, false, false, false
 	}
 	if err := x.renewLimits(ctx); err != nil {
 		return c, err

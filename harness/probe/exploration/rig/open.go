@@ -174,6 +174,9 @@ func (x *Rig) OpenStage(ctx context.Context) (err error) {
 	if x.Stage, err = explore.NewStage(ctx, options); err != nil {
 		return err
 	}
+	if known := x.Opts.known.Explored; x.IsShort() && known != nil {
+		explore.SampleLoops(x.Stage, known.Stage)
+	}
 	if x.Opts.memory {
 		explore.ProveInnerWaits(x.Stage, lockProvedBy)
 	}

@@ -88,7 +88,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 		controls = &c
 		work := calibration.Work{Facts: c.Facts, Ledger: c.Ledger, Effects: duty.Effects(c.Facts, c.Ledger), Decisive: c.Decisive}
 		work.Delays, work.Timers = c.Delays, c.Timers
-		work.Scheduler = t.Scheduler
+		work.Scheduler = c.Scheduler
 		work.Generated = effect.GeneratedIn(c.Facts.Controls)
 		l.Learn(calibration.Calibration{Work: &work})
 		out.tick(duty.Retry, slices.ContainsFunc(c.Facts.Controls, func(w effect.Window) bool { return w.Kind == effect.Repetition }))

@@ -16,7 +16,7 @@ import (
 func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Execution {
 	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), Obstacles: t.obstacles(known)}
 	e.ClaimEnds = known.ClaimEnds()
-	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "") || t.hasOnlyOwnTimers(known)
+	e.HasTimers = t.needsRealTime(known) && (t.Scheduler || t.WhyNoWait == "") || len(known.Timers()) > 0
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
 	for _, part := range known.Effects() {
 		e.Effects = append(e.Effects, part.Table)
@@ -56,7 +56,7 @@ func (t *Test) idleWorkers(known calibration.Calibration) []string {
 	switch {
 	case known.Idle == nil:
 		return nil
-	case t.Scheduler || len(known.Timers()) > 0:
+	case t.hasScheduler(known) || len(known.Timers()) > 0:
 		return slices.Concat(known.Idle.Unexplained, known.Idle.Queued)
 	}
 	return known.Idle.Unexplained

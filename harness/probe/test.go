@@ -27,11 +27,12 @@ type Test struct {
 	Time   time.Duration // the user's limit for all stages; 0 without one
 	Short  bool          // the stages do only what finds most faults; see short.go
 
-	Thorough      bool   // the user has asked for all stages
-	KeepsContract bool   // no profile is looked for
-	Scheduler     bool   // see HasScheduler
-	WhyNoWait     string // why no stage can wait on testbeds of its own; "" if one can
-	Route         Route  // zero unless the test has several
+	Thorough       bool   // the user has asked for all stages
+	KeepsContract  bool   // no profile is looked for
+	Scheduler      bool   // the project shows one, or the user has named the stage timers
+	NamesScheduler bool   // the first of these
+	WhyNoWait      string // why no stage can wait on testbeds of its own; "" if one can
+	Route          Route  // zero unless the test has several
 
 	Pool      *pool.Pool
 	Explores  bool // a stage that explores is a part of the test

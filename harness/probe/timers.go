@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
@@ -34,14 +35,23 @@ func planTimers(t *Test) ([]Stage, error) {
 	return []Stage{t.timersStage()}, nil
 }
 
-// hasOnlyOwnTimers reports whether the check has seen a timer in a project that shows no scheduler.
-func (t *Test) hasOnlyOwnTimers(known calibration.Calibration) bool {
-	return !t.hasTimers() && len(known.Timers()) > 0
+// hasScheduler is false once the check has shown that the scheduler of the project does not run, or can be fired.
+func (t *Test) hasScheduler(known calibration.Calibration) bool {
+	return t.Scheduler && (known.Work == nil || known.Work.Scheduler)
 }
 
-// UnplannedTimers returns the stage for such a timer.
+// needsRealTime reports whether the service may have timers that the test cannot fire.
+func (t *Test) needsRealTime(known calibration.Calibration) bool {
+	return t.hasTimers() && (t.Thorough || t.hasScheduler(known))
+}
+
+// UnplannedTimers returns the stage for a timer that the check has seen in a project that shows no scheduler.
 func (t *Test) UnplannedTimers(known calibration.Calibration) (_ Stage, needed bool) {
-	return t.timersStage(), t.hasOnlyOwnTimers(known)
+	return t.timersStage(), !t.hasTimers() && len(known.Timers()) > 0
+}
+
+func (t *Test) lacksTimers(known calibration.Calibration) bool {
+	return !t.needsRealTime(known) && len(known.Timers()) == 0
 }
 
 func (t *Test) timersStage() Stage {
@@ -60,7 +70,7 @@ func (t *Test) OfferTimers(known calibration.Calibration, dir string) {
 		return
 	}
 	t.hasOffered = true
-	if !known.Serving.OtherStores {
+	if !known.Serving.OtherStores && !t.lacksTimers(known) {
 		t.offered, _ = t.timersRoute(known, dir) // the stage reports the error
 	}
 	t.Route.Timers.Offer(t.offered)
@@ -75,11 +85,14 @@ func (t *Test) timersRoute(known calibration.Calibration, dir string) (*timers.R
 		return nil, err
 	}
 	route := timers.NewRoute(t.Pool, pool.Traffic{Target: settled, Known: known, Dir: dir})
-	route.KnowsTimers = t.hasOnlyOwnTimers(known)
+	route.KnowsTimers = !t.needsRealTime(known)
 	return route, nil
 }
 
 func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error) {
+	if t.lacksTimers(turn.Known) {
+		return leftOut("the scheduler that the project names does not run"), nil
+	}
 	route, err := t.timersRoute(turn.Known, turn.Dir)
 	if err != nil {
 		return out, err
@@ -105,6 +118,13 @@ func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error
 	out.Outcome = outcomeOfTimers(facts)
 	out.Reproduce = t.again(command + " --only " + Timers)
 	out.tick(duty.Timer, true)
+	switch {
+	case seen.Ticked:
+	case len(seen.ClockReaders) > 0:
+		out.Gaps = []duty.Gap{{Obstacle: duty.ReadsClock, At: strings.Join(seen.ClockReaders, " and ")}}
+	case t.hasScheduler(turn.Known) && t.NamesScheduler:
+		out.Gaps = []duty.Gap{{Obstacle: duty.NoTick}}
+	}
 	out.tick(duty.LaterWork, effect.Classify(facts.Effects).FinishesAtOnce(facts.Single))
 	return out, journal.Save(filepath.Join(turn.Dir, timersFile), facts)
 }

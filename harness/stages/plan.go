@@ -76,6 +76,7 @@ func sharedBy(o Options, route *routeFile, scheduler bool) *probe.Test {
 	if o.mayShortenSleeps() {
 		s.Target = target.WithPreloads(s.Target)
 	}
+	s.NamesScheduler = scheduler
 	s.Scheduler = scheduler || slices.Contains(o.Only, probe.Timers) || slices.Contains(o.Skip, probe.Timers)
 	if isExclusive(o.Target) {
 		s.WhyNoWait = duty.OneCopy.Why()

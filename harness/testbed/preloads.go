@@ -73,3 +73,8 @@ func ProcessGroups(b *Testbed) map[int]int {
 func LackingPreloads(b *Testbed) []string {
 	return b.preloads.Lacking(slices.Collect(maps.Values(ProcessGroups(b))))
 }
+
+// SeesAllTimers reports whether all servers and workers have loaded the preloads.
+func SeesAllTimers(b *Testbed) bool {
+	return b.preloads.SeesAll(slices.Collect(maps.Values(ProcessGroups(b))))
+}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 )
 
@@ -44,6 +45,14 @@ func New(prefix string) (*Folder, error) {
 		return nil, errors.Join(fmt.Errorf("watch over the temporary folder %s: %w", path, err), os.RemoveAll(path))
 	}
 	return f, nil
+}
+
+// Plain is New for a folder whose path must need no quotes, as in NODE_OPTIONS.
+func Plain(prefix string) (*Folder, error) {
+	if strings.ContainsAny(os.TempDir(), ` "\`) {
+		prefix = filepath.Join("/tmp", prefix)
+	}
+	return New(prefix)
 }
 
 // Remove removes the folder and all in it, and returns when the shell has ended.

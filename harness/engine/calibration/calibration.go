@@ -105,7 +105,7 @@ type Work struct {
 	Delays   []string     // see duty.Execution
 	Timers   speed.Timers // of the project's own code, that still run after the controls
 
-	Scheduler bool // the project shows one
+	Scheduler bool // the project shows one that may run, and whose jobs are not among the Timers
 
 	Generated delta.Generated // the values that differ between two runs of the request
 }
@@ -217,4 +217,9 @@ func (c Calibration) TicksWithin() time.Duration {
 		return time.Minute
 	}
 	return c.Timers().FireWithin()
+}
+
+// HasTimers reports whether the check has seen a timer, or cannot rule out a scheduler.
+func (c Calibration) HasTimers() bool {
+	return c.Work != nil && c.Work.Scheduler || len(c.Timers()) > 0
 }

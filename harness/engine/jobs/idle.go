@@ -22,8 +22,8 @@ type Idle struct {
 const asksWithin = 11 * time.Second
 
 // FindIdle follows FindJobs for a request whose controls have queued nothing. prompt says that they have seen all its
-// work at its answer.
-func (c *Control) FindIdle(ctx context.Context, prompt bool) {
+// work at its answer. With timers, any worker may be slow, however it gets its work.
+func (c *Control) FindIdle(ctx context.Context, prompt, hasTimers bool) {
 	leavesNothing := (prompt || c.found.doneAtAnswer) && !c.paused() && c.found.unordered == ""
 	seesAll := service.CalledCompanions(c.bed) == 0 && len(c.bed.Attached().Unordered()) == 0
 	if c.found.idle != nil || !leavesNothing || !seesAll || !c.work.Profile().DeclaresWork() {
@@ -31,7 +31,7 @@ func (c *Control) FindIdle(ctx context.Context, prompt bool) {
 	}
 	idle := &Idle{}
 	for _, kind := range c.kindsOfWorkers() {
-		if c.takesJobs(ctx, kind) {
+		if !hasTimers && c.takesJobs(ctx, kind) {
 			idle.Queued = append(idle.Queued, kind)
 		} else {
 			idle.Unexplained = append(idle.Unexplained, kind)

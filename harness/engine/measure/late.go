@@ -91,8 +91,11 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts().Controls, r.Traits().Exclusive, counts)
 	if late { // a worker that polls may have been early by chance
 		seen.Timing.Lag = wait.Tick + service.Promptly
+		if s.Thorough && mayPoll && !s.Orphaned && !t.Running() && seen.Waits.Effects == 0 && r.Traits().Timing.Lag < wait.Tick {
+			seen.Timing.Lag = pollingLag(ctx, r, s.Fresh)
+		}
 	}
-	seen.Timing.HiddenWorker = awaited && hasWorker
+	seen.Timing.HiddenWorker = awaited && hasWorker && (!late || seen.Timing.Lag > wait.Tick)
 	seen.Watched, seen.Found, seen.Silent = true, late, silent
 	return seen
 }

@@ -2,12 +2,14 @@ package measure
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
@@ -62,4 +64,11 @@ func AwaitTimers(ctx context.Context, r operation.Runner, atLeast time.Duration)
 func AwaitLastTick(ctx context.Context, r operation.Runner) effect.Window {
 	r.Await(ctx, wait.Queues())
 	return rest(ctx, r, effect.Tested, wait.Tick)
+}
+
+// MayHideScheduler reports whether a scheduler that the project names may have jobs that FireTimers does not fire.
+func MayHideScheduler(r operation.Runner) bool {
+	fired, others := testbed.Preloads(r.Testbed()).Libraries()
+	mayBeBundled := len(fired) == 0 && len(Timers(r)) > 0 // its code then looks like that of the project
+	return mayBeBundled || slices.ContainsFunc(others, project.IsScheduler) || !testbed.SeesAllTimers(r.Testbed())
 }

@@ -126,3 +126,10 @@ func (o *Observer) WithoutJobRecords(changes []effect.Change) []effect.Change {
 	o.noteJobs()
 	return slices.DeleteFunc(slices.Clone(changes), o.Model().IsJobRecord)
 }
+
+// HasNewJob reports whether a library may have got a job since the window was opened.
+func (o *Observer) HasNewJob(ctx context.Context) bool {
+	return !o.Active() || slices.ContainsFunc(o.window(ctx, effect.Tested).Changes, func(c effect.Change) bool {
+		return c.Store != effect.Messages && o.Model().IsJobRecord(c)
+	})
+}

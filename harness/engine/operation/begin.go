@@ -2,6 +2,7 @@ package operation
 
 import (
 	"context"
+	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/base/cost"
 	"github.com/idemstorm/idemstorm/harness/engine/confirm"
@@ -30,7 +31,7 @@ func (r *runner) setSpeed(p Purpose) error {
 	if len(r.speed.Sleeps) > 0 {
 		r.jobs.ExpectSleeps(asleep)
 	}
-	return err
+	return errors.Join(err, r.speed.HoldSchedules(p, r.work.Crashing))
 }
 
 // prepare keeps the work of earlier operations and of setup requests out of the next window.

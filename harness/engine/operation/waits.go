@@ -17,7 +17,10 @@ type Waits struct {
 	NothingFollows bool          // an answer promises work, and the longest wait has shown none
 	AwaitedLatest  bool          // work for a worker was expected, and has had the longest wait
 	Silent         bool          // the service has sent and changed nothing for a Tick after its first answer
+	QueuesNothing  bool          // the controls have added no job
+	Prompt         bool          // nor has any of their work followed its answer
 	Sleeps         speed.Sleeps  // that are shortened
+	Pollers        []string      // see speed.Control
 
 	Allowance int              // the requests that a server process takes until its rate limit; 0 if none was met
 	Limits    *ratelimit.Watch // of the stage; nil if its requests can only wait for a limit
@@ -29,6 +32,11 @@ func (w Waits) With(other Waits) Waits {
 	if len(other.Sleeps) > 0 {
 		w.Sleeps = other.Sleeps
 	}
+	if len(other.Pollers) > 0 {
+		w.Pollers = other.Pollers
+	}
+	w.QueuesNothing = w.QueuesNothing || other.QueuesNothing
+	w.Prompt = w.Prompt || other.Prompt
 	w.Effects = max(w.Effects, other.Effects)
 	w.NothingFollows = w.NothingFollows || other.NothingFollows
 	w.AwaitedLatest = w.AwaitedLatest || other.AwaitedLatest
@@ -47,14 +55,15 @@ func (r *runner) Waits() Waits {
 	return Waits{
 		Effects: expected.Effects, NothingFollows: expected.NothingFollows, Silent: expected.Silent, Sleeps: r.speed.Sleeps,
 		Allowance: r.rateLimit.Allowance, Limits: r.rateLimit.Watch, Usual: r.usual, AwaitedLatest: r.awaitedLatest,
+		QueuesNothing: expected.QueuesNothing, Prompt: r.speed.Prompt, Pollers: r.speed.Pollers,
 	}
 }
 
 func (r *runner) Expect(news Waits) {
 	w := r.Waits().With(news)
-	r.work.Expect(wait.Expected{Effects: w.Effects, NothingFollows: w.NothingFollows, Silent: w.Silent})
+	r.work.Expect(wait.Expected{Effects: w.Effects, NothingFollows: w.NothingFollows, Silent: w.Silent, QueuesNothing: w.QueuesNothing})
 	r.rateLimit.Allowance, r.rateLimit.Watch = w.Allowance, w.Limits
-	r.speed.Sleeps = w.Sleeps
+	r.speed.Sleeps, r.speed.Pollers, r.speed.Prompt = w.Sleeps, w.Pollers, w.Prompt
 	r.usual, r.awaitedLatest = w.Usual, w.AwaitedLatest
 }
 

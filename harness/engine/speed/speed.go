@@ -15,6 +15,11 @@ import (
 type Control struct {
 	// Sleeps may be shortened. measure.Sleeps has shown that the service does the same at each speed.
 	Sleeps Sleeps
+	// Pollers are the sites of the timers by which workers look for work. They always tick quickly: each order that this
+	// causes is one that a slow request or job causes too.
+	Pollers []string
+	// Prompt says that a request leaves no work, so that it needs no scheduled job unless a fault strikes.
+	Prompt bool
 
 	preloads  *sleeps.Preloads
 	staysReal bool // during AtRealSpeed
@@ -26,10 +31,16 @@ func New(preloads *sleeps.Preloads) *Control { return &Control{preloads: preload
 // Set precedes each operation, so it does not matter how an earlier probe has left the testbed. A trial that confirms
 // a finding gets the real speed, and a control never does. asleep is how long each execution will now sleep.
 func (c *Control) Set(p wait.Purpose, confirms bool) (asleep time.Duration, _ error) {
+	c.preloads.Quicken(c.Pollers)
 	if (c.staysReal || confirms) && !p.IsControl() {
 		return c.Sleeps.Total(), c.preloads.Shorten(nil)
 	}
 	return 0, c.preloads.Shorten(c.Sleeps.Sites())
+}
+
+// HoldSchedules keeps the ticks of a scheduler out of the operations that cannot need them.
+func (c *Control) HoldSchedules(p wait.Purpose, crashing bool) error {
+	return c.preloads.HoldSchedules(c.Prompt && (p.IsControl() || p != wait.Load && !crashing))
 }
 
 // AtRealSpeed gives the sleeps of some trials their real time.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
 )
 
@@ -31,4 +32,15 @@ func (t Timers) LongerThan(d time.Duration) (sites []string, longest time.Durati
 		}
 	}
 	return slices.Compact(sites), longest
+}
+
+// MayPoll returns the sites of the timers by which a worker may look for work, and whose ticks no trial waits for.
+// ofRequests are the sites of those that requests have set.
+func (t Timers) MayPoll(ofRequests []string) (sites []string) {
+	for _, timer := range t {
+		if timer.Lasts > wait.Tick && timer.Lasts <= longestMet && !timer.IsScheduled() && !slices.Contains(ofRequests, timer.Site) {
+			sites = append(sites, timer.Site)
+		}
+	}
+	return slices.Compact(sites)
 }

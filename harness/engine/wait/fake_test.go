@@ -88,6 +88,8 @@ func (f *fake) Lacks(ctx context.Context, executions int) bool {
 	return len(f.Changes(ctx).Changes) < executions
 }
 
+func (f *fake) HasNewJob(context.Context) bool { return false }
+
 func (f *fake) Busy(ctx context.Context) bool {
 	before := f.read
 	f.read = len(f.Changes(ctx).Changes)

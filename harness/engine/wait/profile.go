@@ -13,6 +13,9 @@ const (
 	Latest = 8 * time.Second         // after an answer, until which undeclared work is looked for
 )
 
+// unseenJob is the time for a job whose end no store shows.
+const unseenJob = 2 * service.Promptly
+
 // Timing is what has been measured of the work that follows an answer.
 type Timing struct {
 	Lag          time.Duration // from an answer to the last change of its request
@@ -30,6 +33,7 @@ type Profile struct {
 	Measured Timing
 	Effects  time.Duration // the stated or the measured value of effects_within
 
+	QueuesNothing    bool // see Expected
 	StatesCompanions bool // the target file has companions
 	CountsCalls      bool // it has calls under once
 	StepsHeld        bool // a stage sees each step, also after an answer
@@ -39,8 +43,8 @@ type Profile struct {
 // Lag is how long after its answer a request may still change something.
 func (f Profile) Lag() time.Duration {
 	lag := max(f.Effects, f.Measured.Lag)
-	if f.LosesJobs { // no store shows when such a job ends
-		return max(lag, 2*service.Promptly)
+	if f.LosesJobs && !f.QueuesNothing {
+		return max(lag, unseenJob)
 	}
 	return lag
 }

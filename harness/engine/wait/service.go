@@ -51,6 +51,7 @@ type Window interface {
 	Active() bool
 	ReadsInFull() bool
 	Busy(context.Context) bool
+	HasNewJob(context.Context) bool
 	Lacks(ctx context.Context, executions int) bool
 	Missing(why string)
 	Leases(context.Context) []effect.Lease

@@ -1,6 +1,7 @@
 package wait
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -34,6 +35,7 @@ type Expected struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks
 	NothingFollows bool          // an answer promises work, and the longest wait has shown no work
 	Silent         bool          // the service has sent and changed nothing for a Tick after its first answer
+	QueuesNothing  bool          // the controls have added no job
 }
 
 // New follows a service whose changes show in a window.
@@ -48,7 +50,11 @@ func (w *Work) Hold(s Stage) { w.held = &pausedJobs{Work: w, stage: s} }
 func (w *Work) Wait(ctx context.Context, p Purpose, sent Sent) (Completion, error) {
 	_, stop := w.service.Watch(ctx)
 	defer stop()
-	return w.waiterFor(p, sent).Wait(ctx, p, sent)
+	done, err := w.waiterFor(p, sent).Wait(ctx, p, sent)
+	if f := w.Profile(); err == nil && f.LosesJobs && f.QueuesNothing && p != WarmUp && !f.JobsPaused && w.window.HasNewJob(ctx) {
+		done.Unfinished = cmp.Or(done.Unfinished, w.awaitFreely(ctx, tracker.End{AtLeast: unseenJob}).Unfinished)
+	}
+	return done, err
 }
 
 func (w *Work) waiterFor(p Purpose, sent Sent) Waiter {
@@ -89,6 +95,7 @@ func (w *Work) Profile() Profile {
 	f := Profile{
 		Background:       w.service.Background(),
 		Effects:          target.WithEffects(*t, w.Expected().Effects).Effects(),
+		QueuesNothing:    w.Expected().QueuesNothing,
 		StatesCompanions: len(t.Companions) > 0,
 		CountsCalls:      len(t.CountedCalls()) > 0,
 		StepsHeld:        w.held != nil,

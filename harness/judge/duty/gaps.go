@@ -24,6 +24,8 @@ const (
 	UnprovenTotal Obstacle = "unproven-total"
 	FailedTrial   Obstacle = "failed-trial"
 	CannotLag     Obstacle = "cannot-lag"
+	NoTick        Obstacle = "no-tick"
+	ReadsClock    Obstacle = "reads-clock"
 
 	RefusedAtLimit    Obstacle = "refused-at-limit"
 	UnfinishedAtLimit Obstacle = "unfinished-at-limit"
@@ -78,6 +80,16 @@ var gaps = map[Obstacle]Duty{
 		Kind: Replica, Stage: "fail-open", Text: "a retry that reads older data at",
 		Why: "only a replica of PostgreSQL can be made to lag. The service only reads at that address, also what it has just written " +
 			"elsewhere; look for the key where it is written",
+	},
+	NoTick: {
+		Kind: Timer, Stage: "timers", Text: "the jobs of its scheduler",
+		Why:    "none has run while the test waited; let them run each minute for the test, as with start.env",
+		waiver: "they do no work for this request",
+	},
+	ReadsClock: {
+		Kind: Timer, Stage: "timers", Text: "the work of the timer at",
+		Why:    "it looked at the clock and did nothing when the test fired it; shorten its period to 2 s for the test, as with start.env",
+		waiver: "it does no work for this request",
 	},
 	RefusedAtLimit: {
 		Kind: Limit, Stage: "compete", Text: "to confirm that a duplicate at a limit gets",

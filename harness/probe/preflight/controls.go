@@ -23,6 +23,7 @@ type Controls struct {
 	Suspected  []result.Suspicion
 	NotChecked []string
 	Timers     speed.Timers // that still run afterwards
+	Scheduler  bool         // see calibration.Work
 	Ledger     result.Ledger
 	Decisive   bool // see controls.Learner.Decides
 	Gaps       []duty.Gap

@@ -23,6 +23,7 @@ import (
 
 // showEffects runs the controls. It says what one request does, and proposes a declaration for each ambiguous place.
 func (c *targetCheck) showEffects(ctx context.Context) error {
+	c.quickenPollers(ctx)
 	o := c.ops.Observe(ctx, c.started)
 	defer o.Close()
 	logs, jobLogs := service.MarkLogs(c.Bed), c.markJobLogs()
@@ -35,6 +36,8 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if c.failed {
 		return nil
 	}
+	c.ops.Expect(operation.Waits{QueuesNothing: learner.Set().QueuesNothing()})
+	c.ops.Expect(operation.Waits{Prompt: c.ops.Waits().QueuesNothing && learner.Set().Prompt()}) // the first line shortens the lag
 	timers := measure.Timers(c.ops)
 	learner.HasTimers = c.scheduler || timers.FireWithin() > 0
 	learner.Prove(ctx, c.Client)
@@ -82,7 +85,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	judged := judgeControls(o.Facts())
 	judged.Decisive, judged.Gaps = learner.Decides(), learner.Gaps()
-	judged.Timers = timers
+	judged.Timers, judged.Scheduler = timers, c.scheduler && measure.MayHideScheduler(c.ops)
 	for _, runtime := range testbed.LackingPreloads(c.Bed) {
 		judged.NotChecked = append(judged.NotChecked, "timers and lines of code under "+runtime+", since it did not load the test's preload")
 	}

@@ -91,7 +91,9 @@ func (m *meeting) shared() (list []timer.Write) {
 }
 
 func (m *meeting) hear(ctx context.Context, s *step.Step) {
-	s.Analyse(ctx)
+	if s.Analyse(ctx); s.Setup || s.Neutral || s.Wait.ForWork {
+		return
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.texts == nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // Timers that count from the start of their process are as far apart as these starts. A write waits for that long,
@@ -37,6 +38,9 @@ type pair struct {
 	early   struct{ single, usual []effect.Change } // of ticks during the operations
 	facts   timer.Facts                             // that hold for all its routes
 	err     error
+
+	ticked       bool // see Result
+	clockReaders []string
 }
 
 // watched is a route whose rows are still as its operation has left them.
@@ -148,6 +152,8 @@ func (p *pair) wait(ctx context.Context) error {
 		return err
 	}
 	f.Single = append(f.Single, measure.AwaitLastTick(ctx, p.single.Operations))
+	isOwn := func(text string) bool { return !p.usual.Attached().Jobs.Sends(text) }
+	p.ticked, p.clockReaders = slices.ContainsFunc(p.meeting.steps(), isOwn), testbed.Preloads(p.usual.Testbed).ClockReaders()
 	f.Shared, f.Twinned = p.meeting.shared(), target.Twinned(p.host.traffic.Target)
 	for _, s := range []*pool.Session{p.single, p.usual} {
 		addSeen(&f.Effects, s.Observer.Facts())
@@ -175,5 +181,6 @@ func (p *pair) giveResults() {
 			f.Single, f.Usual = nil, nil
 		}
 		w.result.Facts, w.result.Err = &f, p.err
+		w.result.Ticked, w.result.ClockReaders = p.ticked, p.clockReaders
 	}
 }

@@ -32,6 +32,9 @@ type Result struct {
 	Facts *timer.Facts // nil until its rows were watched
 	Used  string       // a table of its work that a timer has named; "" for none
 	Err   error
+
+	Ticked       bool     // a timer has used a store or another service
+	ClockReaders []string // see sleeps.Preloads
 }
 
 // NewRoute needs the Work of a calibration. Its testbeds open beside those of a pool.

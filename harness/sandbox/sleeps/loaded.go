@@ -22,24 +22,37 @@ func (p *Preloads) Lacking(groups []int) (runtimes []string) {
 	if p == nil {
 		return nil
 	}
-	loaded := map[string]bool{}
-	for _, e := range p.entries(0) {
-		loaded[e.Site] = loaded[e.Site] || e.word == "loaded"
-	}
-	all, _ := procfs.AllProcs() // none without /proc
-	for _, proc := range all {
-		isOfService := func(group int) bool { return process.IsBelow(group, proc.PID) }
-		if loaded[strconv.Itoa(proc.PID)] || !slices.ContainsFunc(groups, isOfService) {
-			continue
-		}
-		program, _ := os.Readlink("/proc/" + strconv.Itoa(proc.PID) + "/exe") // it may have ended
-		found := scriptRuntime.FindStringSubmatch(filepath.Base(program))
-		if found != nil && hasSocket(proc) {
+	programs, _ := p.unloaded(groups)
+	for _, program := range programs {
+		if found := scriptRuntime.FindStringSubmatch(program); found != nil {
 			runtimes = append(runtimes, found[1])
 		}
 	}
 	slices.Sort(runtimes)
 	return slices.Compact(runtimes)
+}
+
+// SeesAll reports whether each process that serves below some commands has the preload, whatever its language.
+func (p *Preloads) SeesAll(groups []int) bool {
+	programs, loaded := p.unloaded(groups)
+	return loaded > 0 && len(programs) == 0
+}
+
+// unloaded names the programs with a socket and without the preload, and counts the processes that have it.
+func (p *Preloads) unloaded(groups []int) (programs []string, loaded int) {
+	reported := p.named("loaded")
+	all, _ := procfs.AllProcs() // none without /proc
+	for _, proc := range all {
+		switch {
+		case !slices.ContainsFunc(groups, func(group int) bool { return process.IsBelow(group, proc.PID) }):
+		case slices.Contains(reported, strconv.Itoa(proc.PID)):
+			loaded++
+		case hasSocket(proc):
+			program, _ := os.Readlink("/proc/" + strconv.Itoa(proc.PID) + "/exe") // it may have ended
+			programs = append(programs, filepath.Base(program))
+		}
+	}
+	return programs, loaded
 }
 
 func hasSocket(proc procfs.Proc) bool {

@@ -22,6 +22,7 @@ var files embed.FS
 const (
 	logFile   = "log"
 	shortFile = "short"
+	holdFile  = "hold" // exists while schedulers must wait
 	fireFile  = "fire" // each new line lists the sites whose timers are to fire
 )
 
@@ -31,11 +32,15 @@ type Preloads struct {
 
 	mu    sync.Mutex
 	short string // the content of shortFile
+	holds bool   // holdFile exists
+
+	quick    []string // see Quicken
+	endQuick func()
 }
 
 // Write puts the preloads into a temporary folder. The caller must Close them.
 func Write() (*Preloads, error) {
-	folder, err := tempdir.New("idemstorm-sleeps-")
+	folder, err := tempdir.Plain("idemstorm-sleeps-")
 	if err != nil {
 		return nil, err
 	}
@@ -66,6 +71,7 @@ func (p *Preloads) Close() error {
 	if p == nil {
 		return nil
 	}
+	p.Quicken(nil)
 	return p.folder.Remove()
 }
 

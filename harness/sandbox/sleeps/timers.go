@@ -3,6 +3,7 @@ package sleeps
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -13,7 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/process"
 )
 
-// Timer is a timer or a sleep of the project's own code.
+// Timer is a timer or a sleep of the project's own code, or a job of a scheduler that the preloads know.
 type Timer struct {
 	Site  string
 	Lasts time.Duration
@@ -49,12 +50,7 @@ func (p *Preloads) Fire(ctx context.Context, sites []string) (unfired []string) 
 		return sites
 	}
 	mark := p.Mark()
-	file, err := os.OpenFile(p.path(fireFile), os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return sites
-	}
-	defer file.Close()
-	if _, err := fmt.Fprintln(file, strings.Join(sites, "\t")); err != nil {
+	if p.order(sites) != nil {
 		return sites
 	}
 	ctx, cancel := context.WithTimeout(ctx, within)
@@ -69,4 +65,14 @@ func (p *Preloads) Fire(ctx context.Context, sites []string) (unfired []string) 
 		return len(unfired) == 0
 	})
 	return unfired
+}
+
+// order adds a line to fireFile.
+func (p *Preloads) order(words []string) error {
+	file, err := os.OpenFile(p.path(fireFile), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(file, strings.Join(words, "\t"))
+	return errors.Join(err, file.Close())
 }

@@ -12,10 +12,13 @@ var scheduler = regexp.MustCompile(`(?i)(^|[/._-])(` +
 	`(go|aio)?cron(er|tab|iter)?|(ap)?schedule[r]?|(celery-|red)beat|agenda|bree|clockwork|whenever|quartz|shedlock|hangfire|quantum` +
 	`)($|[/._-])`)
 
+// IsScheduler reports whether a library has the name of one.
+func IsScheduler(library string) bool { return scheduler.MatchString(library) }
+
 // Scheduler names a library of the project that runs code at set times; "" for none.
 func (p Project) Scheduler() string {
 	for _, name := range slices.Sorted(slices.Values(p.Libraries())) {
-		if scheduler.MatchString(name) {
+		if IsScheduler(name) {
 			return name
 		}
 	}

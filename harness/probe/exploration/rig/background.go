@@ -17,7 +17,7 @@ func (x *Rig) findBackground(ctx context.Context) error {
 		Send:    func(ctx context.Context) bool { return x.Ask(ctx, x.Clients[0], c).Status != 0 },
 	})
 	if err == nil && x.Ops.Traits().DeclaresWork && x.checked().QueuesNothing() {
-		x.Jobs.FindIdle(ctx, x.checked().Prompt())
+		x.Jobs.FindIdle(ctx, x.checked().Prompt(), x.Known.Snapshot().HasTimers())
 		x.Learn(calibration.Calibration{Idle: x.Jobs.Found().Idle()})
 	}
 	return err

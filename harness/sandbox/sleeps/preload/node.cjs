@@ -75,11 +75,13 @@ let obeyed // how much of that file has been read
 function obey() {
   const text = readFileSync(orders, 'utf8')
   const end = text.lastIndexOf('\n') + 1
-  const sites = text.slice(obeyed, end).split(/[\t\n]/)
+  const lines = text.slice(obeyed, end).split('\n').map((line) => line.split('\t'))
   obeyed = end
-  for (const entry of [...running].filter(({ site }) => sites.includes(site)).sort((a, b) => a.due - b.due)) {
+  for (const entry of [...running].sort((a, b) => a.due - b.due)) {
+    const own = lines.filter((sites) => sites.includes(entry.site))
+    if (own.length === 0) continue
     log('hurried', entry.lasts, entry.site)
-    entry.fire()
+    entry.fire(own.some(([first]) => first === '=') ? null : 0)
   }
 }
 
@@ -91,12 +93,23 @@ function listen() {
   } catch (_) {} // the test then misses the confirmation
 }
 
+const libraries = new Set()
+
+// logLibraries names the packages behind a timer, since one of them may be a scheduler.
+function logLibraries(frames) {
+  for (const frame of frames) {
+    const [, name] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(frame.getFileName() || '') || []
+    if (name && !libraries.has(name)) log('library', 0, name)
+    libraries.add(name)
+  }
+}
+
 // begin returns nothing for a timer that is to be left alone. Its caller adds the function fire.
 function begin(called, ms, kindOf) {
   try {
     const frames = ms >= LEAST_MS && callersOf(called)
     const site = frames && siteOf(frames)
-    if (!site) return undefined
+    if (!site) return frames ? logLibraries(frames) : undefined
     const short = readFileSync(path.join(__dirname, 'short'), 'utf8').split('\n').includes(site)
     const [first, last] = kindOf(frames)
     listen()
@@ -193,8 +206,9 @@ function countWrites() {
   }
 }
 
-// tick runs the callback of a timer that was fired.
+// tick runs the callback of a timer that was fired. If ahead is null, no clock may move.
 function tick(site, ahead, callback) {
+  if (ahead === null) return callback()
   if (sent === undefined) countWrites()
   const before = sent
   if (!withClock(ahead, callback) || ahead) return

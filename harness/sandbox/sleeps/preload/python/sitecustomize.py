@@ -1,7 +1,7 @@
 """Idemstorm loads this file into each Python process of a test.
 
 It logs the long sleeps and timers of the project's own code, shortens those that the file "short" lists, and fires
-those that a new line of "fire" lists. No clock moves.
+those that a new line of "fire" lists. The jobs of Celery beat and APScheduler count as timers. No clock moves.
 """
 
 import functools
@@ -12,14 +12,15 @@ from types import FunctionType, MethodType
 
 TYPE_CHECKING = False  # the module typing would slow each start
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from types import ModuleType
+    from collections.abc import Callable, Iterator
+    from types import FrameType, ModuleType
     from typing import Any
 
 LEAST_SECONDS = 0.5
 FASTER_BY = 250
 LOOK_EVERY = 0.25
 LEAST_FIRED = 1.5
+CLOCKS = ("time", "time_ns", "monotonic", "monotonic_ns", "now", "utcnow", "today", "localtime", "gmtime")
 HERE = os.path.dirname(os.path.abspath(__file__))
 FOLDER = os.path.dirname(HERE)
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
@@ -113,7 +114,23 @@ class Hurry:
             left = end - time.monotonic()
             if self.site in read_orders()[obeyed:].replace("\n", "\t").split("\t"):
                 log("hurried", self.seconds, self.site)
+                watch_clock(self.site)
                 return
+
+
+def watch_clock(site: str) -> None:
+    """Logs if a timer that was fired reads the time. It may then do nothing, since its time has not come."""
+    events = iter(range(10_000))
+
+    def look(frame: "FrameType", event: str, called: object) -> None:
+        reads = event == "c_call" and getattr(called, "__name__", "") in CLOCKS and is_own(frame.f_code.co_filename)
+        if reads:
+            log("clock", 0, site)
+        if reads or next(events, None) is None or frame.f_code is begin.__code__:
+            sys.setprofile(None)
+
+    if sys.getprofile() is None:
+        sys.setprofile(look)
 
 
 class LibraryPause:
@@ -276,13 +293,103 @@ def wrap_json(json: "ModuleType") -> None:
     json.JSONDecoder.decode = decode
 
 
-WRAPPERS = {"asyncio": wrap_asyncio, "json": wrap_json, "threading": wrap_threading}
+class Jobs:
+    """Logs the jobs of a scheduler as timers, and runs those that the test fires."""
+
+    def __init__(self) -> None:
+        self.runs: "dict[str, Callable[[], object]]" = {}
+        self.obeyed = len(read_orders())
+
+    def add(self, name: str, seconds: float, run: "Callable[[], object]") -> None:
+        site = "the scheduled job " + " ".join(name.split())
+        if site not in self.runs:
+            log("every", seconds, site)
+        self.runs[site] = run
+
+    def obey(self) -> None:
+        orders = read_orders()
+        sites, self.obeyed = orders[self.obeyed :].replace("\n", "\t").split("\t"), len(orders)
+        for site, run in list(self.runs.items()):
+            if site in sites:
+                run()
+                log("hurried", 0, site)
+
+
+def is_held() -> bool:
+    return os.path.exists(os.path.join(FOLDER, "hold"))
+
+
+def wrap_beat(beat: "ModuleType") -> None:
+    """A scheduler with a tick of its own, such as RedBeat, stays a library whose jobs cannot be fired."""
+    real_start, real_tick, jobs = beat.Service.start, beat.Scheduler.tick, Jobs()
+
+    def start(self: object, *args: "Any", **named: "Any") -> object:
+        log("library", 0, "celery-beat")
+        return real_start(self, *args, **named)
+
+    def tick(self: "Any", *args: "Any", **named: "Any") -> float:
+        pause = LOOK_EVERY if self._heap and is_held() else real_tick(self, *args, **named)
+        if not jobs.runs:
+            log("fires", 0, "celery-beat")
+        for _, _, entry in self._heap or ():
+            every = getattr(entry.schedule, "run_every", None)
+            seconds = every.total_seconds() if every else max(60, entry.is_due()[1])
+            jobs.add(entry.name, seconds, lambda entry=entry: self.apply_entry(entry, producer=self.producer))
+        end = time.monotonic() + (pause or 0)
+        while (left := end - time.monotonic()) > 0:
+            time.sleep(min(left, LOOK_EVERY))
+            jobs.obey()
+        return pause and 0.001
+
+    beat.Service.start, beat.Scheduler.tick = start, tick
+
+
+def wrap_apscheduler(base: "ModuleType") -> None:
+    import threading
+    from datetime import datetime
+
+    real, jobs = base.BaseScheduler._real_add_job, Jobs()
+
+    def obey() -> None:
+        while threading.main_thread().is_alive():
+            time.sleep(LOOK_EVERY)
+            jobs.obey()
+
+    def add_job(self: "Any", job: "Any", *args: "Any", **named: "Any") -> None:
+        real(self, job, *args, **named)
+        first = job.next_run_time
+        second = first and job.trigger.get_next_fire_time(first, first)
+        if second and second > first:
+            if not jobs.runs:
+                threading.Thread(target=obey, daemon=True).start()
+            jobs.add(job.name, (second - first).total_seconds(), lambda: job.modify(next_run_time=datetime.now(first.tzinfo)))
+            log("fires", 0, "apscheduler")
+
+    base.BaseScheduler._real_add_job = add_job
+
+
+WRAPPERS = {
+    "apscheduler.schedulers.base": wrap_apscheduler,
+    "asyncio": wrap_asyncio,
+    "celery.beat": wrap_beat,
+    "json": wrap_json,
+    "threading": wrap_threading,
+}
+
+
+def log_library(name: str, frame: "FrameType | None") -> None:
+    """Names a package that the project imports, since it may be a scheduler."""
+    while frame and frame.f_code.co_filename.startswith("<frozen"):
+        frame = frame.f_back
+    if frame and "." not in name and is_own(frame.f_code.co_filename):
+        log("library", 0, name)
 
 
 class Finder:
     """Waits until the service imports a module. An import here would slow each start, and precede gevent's patches."""
 
     def find_spec(self, name, path=None, target=None):
+        log_library(name, sys._getframe(1))
         if name not in WRAPPERS:
             return None
         from importlib.machinery import PathFinder, SourceFileLoader

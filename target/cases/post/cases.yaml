@@ -1,0 +1,82 @@
+# The default test on services whose work ends late, or never.
+linux: true
+copy: [., ../refunds/package.json, ../refunds/package-lock.json]
+npm: .
+dotenv: true
+run: idemstorm test --out=out
+with:
+  post: |-
+    version: 6
+    schema: {file: schema.sql}
+  node: "start: {command: [node, server.js], downloads: false}"
+  parcel: "request: {path: /parcels, body: {cents: 740}}"
+
+cases:
+  - name: an error that is saved
+    write:
+      idemstorm.yaml: |
+        <post>
+        <node>
+        request: {path: /labels, body: {grams: 900}}
+        calls: {carrier.example: {answers: [{request: POST /labels, status: 201}], once: [POST /labels]}}
+    lacks: Waiting up to
+    cases:
+      - name: for good
+        env: {BROKEN: 1}
+        exit: 1
+        says: [POST /labels at carrier.example was carried out, and the service saved it as failed, Then the service saved the failure]
+        then:
+          - {run: idemstorm check out, exit: 1, says: saved it as failed}
+      - {name: for a while, env: {BROKEN: ""}, exit: 0, says: Passed}
+
+  - name: a worker that polls seldom
+    write:
+      idemstorm.yaml: |
+        <post>
+        <node>
+        <parcel>
+        companions: [{name: cashier, command: [node, cashier.js], replicas: 1}]
+    cases:
+      - {name: pays twice, env: {BROKEN: 1}, exit: 1, says: tills.cents}
+      - {name: pays once, sets: rules, env: {BROKEN: ""}, exit: 0, says: failures in its job}
+
+  - name: a scheduler that is only named costs no wait
+    before: npm pkg set dependencies.node-cron=4
+    write:
+      idemstorm.yaml: |
+        <post>
+        <node>
+        <parcel>
+    run: idemstorm test --verbose
+    exit: 0
+    lacks: timers
+
+  - name: a nightly job
+    write:
+      requirements.txt: "APScheduler\n"
+      idemstorm.yaml: |
+        <post>
+        start: {command: [/usr/bin/python3, nightly.py], downloads: false}
+        <parcel>
+    cases:
+      - {name: charges twice, env: {BROKEN: 1}, exit: 1, says: a timer made 2 new rows in charges}
+      - {name: charges once, sets: rules, env: {BROKEN: ""}, exit: 0, says: the work of its timers}
+      - name: that keeps its own time is asked about
+        write: {requirements.txt: ""}
+        sets: rules
+        env: {BROKEN: 1, OWN_CLOCK: 1}
+        exit: 5
+        says: it looked at the clock and did nothing
+
+  - name: the variables of the shell do not disturb the test
+    before: "sed -i 's/key text UNIQUE/key text/' schema.sql"
+    env: {PGOPTIONS: -c search_path=nowhere}
+    write:
+      spaced.sh: 'export TMPDIR="$2/a b"; mkdir "$TMPDIR"; exec "$1" test'
+      idemstorm.yaml: |
+        <post>
+        start: {command: [node, server.js], downloads: false, env: {PGOPTIONS: ""}}
+        <parcel>
+    run: sh spaced.sh idemstorm <tmp>
+    exit: 1
+    says: saved 2 times

@@ -1,0 +1,29 @@
+// A post office whose work ends late, or never. BROKEN=1 adds the mistake that a comment names.
+const { json } = require('node:stream/consumers');
+const db = require('./db');
+
+const { BROKEN } = process.env;
+
+const routes = {
+  // A label that has failed stays so. Without BROKEN, a retry may call again after 30 seconds.
+  async '/labels'(key) {
+    await db.query('INSERT INTO labels (key) VALUES ($1) ON CONFLICT DO NOTHING', [key]);
+    const { rows: [label] } = await db.query(`SELECT state, tried_at < now() - '30s'::interval AS is_due FROM labels WHERE key = $1`, [key]);
+    if (label.state === 'open' || (label.state === 'failed' && label.is_due && !BROKEN)) {
+      const call = fetch('http://carrier.example/labels', { method: 'POST', headers: { 'Idempotency-Key': key }, signal: AbortSignal.timeout(1500) });
+      label.state = await call.then((answer) => (answer.ok ? 'bought' : 'failed'), () => 'failed');
+      await db.query(`UPDATE labels SET state = $2, tried_at = now() WHERE key = $1 AND state <> 'bought'`, [key, label.state]);
+    }
+    return [label.state === 'bought' ? 201 : 502, { state: label.state }];
+  },
+
+  async '/parcels'(key, { cents }) {
+    await db.query('INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, cents]);
+    return [201, (await db.query('SELECT id FROM parcels WHERE key = $1', [key])).rows[0]];
+  },
+};
+
+require('node:http').createServer(async (request, response) => {
+  const [status, body] = await json(request).then((sent) => routes[request.url](request.headers['idempotency-key'], sent)).catch(() => [500, {}]);
+  response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
+}).listen(process.env.PORT, '127.0.0.1');

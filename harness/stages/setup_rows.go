@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
 )
 
 // This file says what a target runs, and where each part comes from.
@@ -119,7 +120,9 @@ func schemaRows(t target.Target) (rows []string) {
 }
 
 func dataRows(t target.Target) (rows []string) {
-	if len(t.Data) > 0 {
+	if len(t.Data) > 0 && userdata.LoginsOf(t).Awaited() {
+		rows = append(rows, "no database was copied, since dev has found none (--data)")
+	} else if len(t.Data) > 0 {
 		rows = append(rows, "a copy of your data (--data)")
 	}
 	if len(t.Seed.Command) > 0 {

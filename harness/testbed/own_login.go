@@ -25,7 +25,7 @@ type loginWitness struct {
 // witnessLogin returns the names for one guest of an SQL database.
 func (b *Testbed) witnessLogin(names wire.Names, driver store.Driver, d *seal.Dial) wire.Names {
 	here := b.guests.directory.Here(d.Addr())
-	if names == nil || here == "" || d.Path != "" || !slices.Contains(b.served().Data, userdata.Dev) {
+	if names == nil || here == "" || !slices.Contains(b.served().Data, userdata.Dev) {
 		return names
 	}
 	return &loginWitness{

@@ -85,9 +85,10 @@ func (f Folder) List() Listing {
 // toolFolders belong to Git, npm and Python.
 var toolFolders = []string{".git", "node_modules", "__pycache__"}
 
-// marksToolFolder tells the files by which a folder says that it is a cache, or a virtual environment of Python.
+// marksToolFolder tells the files by which a folder says that it is a cache, a virtual environment of Python, or a
+// profile of Chromium or Firefox.
 func marksToolFolder(e fs.DirEntry) bool {
-	return e.Name() == "CACHEDIR.TAG" || e.Name() == "pyvenv.cfg"
+	return slices.Contains([]string{"CACHEDIR.TAG", "pyvenv.cfg", "Last Version", "Local State", "compatibility.ini"}, e.Name())
 }
 
 // FileChange is a file that was written between two listings.

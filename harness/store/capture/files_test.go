@@ -19,11 +19,12 @@ func TestFilesThatGrowAreNamedWithTheirNewText(t *testing.T) {
 		}
 	}
 	write(map[string]string{"out/a": "1\n", "log-2026-01-31": "", "same": "1", "short": "12", "db": "SQLite format 3\x00", "venv/pyvenv.cfg": ""})
+	write(map[string]string{"browser/Last Version": "156"})
 	folder := capture.Folder{Path: root, Without: []string{filepath.Join(root, "runs")}}
 	before := folder.List()
 	write(map[string]string{
 		"out/a": "1\n2\n", "out/7f3a/b": "new", "short": "1", "db-wal": "pages", "log-2026-01-31": "x",
-		"venv/x": "1", "node_modules/x": "1", ".git/x": "1", "runs/x": "1",
+		"venv/x": "1", "browser/Default/Cookies": "1", "node_modules/x": "1", ".git/x": "1", "runs/x": "1",
 	})
 	want := []capture.FileChange{
 		{Table: "file *"},

@@ -74,6 +74,7 @@ CLUSTER=mongodb+srv://cluster0.abc.example/shop
 		{"a:1", "\x30\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\xd4\x07\x00\x00", "mongodb"},
 		{"a:1", "GET / HTTP/1.1\r\n", ""},
 		{"a:1", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc", ""},
+		{"a:1", "\x16\x03\x01\x00\x0f\x01\x00\x00\x0b\x0apostgresql", "postgres"},
 		{"a:1", "", ""},
 	} {
 		first := func(n int) []byte { return []byte(c.first[:min(n, len(c.first))]) }

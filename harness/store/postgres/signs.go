@@ -1,12 +1,14 @@
 package pgstore
 
 import (
+	"bytes"
 	"encoding/binary"
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/base/install"
 	"github.com/idemstorm/idemstorm/harness/store"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 // speaks is store.Driver.Speaks.
@@ -15,6 +17,10 @@ func speaks(first func(n int) []byte) bool {
 	p := first(store.ShortestOpening)
 	if len(p) < store.ShortestOpening {
 		return false
+	}
+	if wire.IsTLS(p) { // the hello of a client that begins with TLS names the protocol
+		const header = 5
+		return bytes.Contains(first(header+int(binary.BigEndian.Uint16(p[3:]))), []byte("\x0apostgresql"))
 	}
 	size, code := binary.BigEndian.Uint32(p), binary.BigEndian.Uint16(p[4:])
 	if size > 10_000 {

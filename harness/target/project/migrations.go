@@ -103,6 +103,12 @@ func (p Project) ownMigrations(python string) (list []Migration) {
 			add(strings.Replace(tool[1], "python3", python, 1), "")
 		}
 	}
+	if len(p.filesWith(isPrismaConfig, statesContract)) > 0 { // Prisma 8
+		if p.has("migrations") {
+			add("npx --no-install prisma db migrate", "")
+		}
+		last = append(last, Migration{Command: "npx --no-install prisma db init"})
+	}
 	list = append(list, p.ofTypeORM()...)
 	var ofTests []Migration
 	files := p.sqlFiles()
@@ -135,7 +141,8 @@ func (p Project) ownMigrations(python string) (list []Migration) {
 }
 
 var (
-	createsTable = regexp.MustCompile(`(?im)^\s*create\s+table\s`)
+	statesContract = regexp.MustCompile(`\bcontract["']?\s*[:,]`)
+	createsTable   = regexp.MustCompile(`(?im)^\s*create\s+table\s`)
 
 	mayHaveDataSource = regexp.MustCompile(`(?i)(source|orm|db|database|config).*\.[cm]?[jt]s$`)
 	makesDataSource   = regexp.MustCompile(`\bnew (\w+\.)?DataSource\(`)

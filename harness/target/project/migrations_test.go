@@ -83,3 +83,15 @@ func TestMigrationsAreFoundInThePackagesThatTheServiceDependsOn(t *testing.T) {
 		}
 	}
 }
+
+func TestPrisma8IsKnownByTheContractInItsSettings(t *testing.T) {
+	dir := t.TempDir()
+	settings := &fstest.MapFile{Data: []byte(`export default defineConfig({ contract: "./src/prisma/contract.prisma" })`)}
+	if err := os.CopyFS(dir, fstest.MapFS{"prisma.config.ts": settings, "migrations/app/ops.json": {}}); err != nil {
+		t.Fatal(err)
+	}
+	want := []Migration{{Command: "npx --no-install prisma db migrate"}, {Command: "npx --no-install prisma db init"}}
+	if got := (Project{Dir: dir}).Migrations(nil); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -76,6 +76,10 @@ func (g *Guard) Download(w http.ResponseWriter, r *http.Request, server *url.URL
 	g.passing.RLock()
 	defer g.passing.RUnlock()
 	if server.Hostname() == seal.Localhost || !g.mayDownload(g.identify(netwatch.Peer{Addr: addr})) {
+		if slices.Contains(registries, server.Hostname()) || g.isMirror(addr) { // an invented package looks like an attack
+			http.Error(w, "Idemstorm lets no download through now; install your packages first", http.StatusForbidden)
+			return true
+		}
 		return false
 	}
 	if !isDownload(r) {

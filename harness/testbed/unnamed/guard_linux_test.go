@@ -181,3 +181,13 @@ func TestProgramsThatCannotBeSealedAreNamed(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestARegistryGetsNoInventedPackage(t *testing.T) {
+	g := New(parse(t, "{command: [serve], downloads: false}", ""))
+	defer g.Close()
+	got := httptest.NewRecorder()
+	answered := g.Download(got, httptest.NewRequest("GET", "/a/@v/v1.0.0.zip", nil), &url.URL{Scheme: "https", Host: registries[0]})
+	if !answered || got.Code != http.StatusForbidden || !strings.Contains(got.Body.String(), "install your packages first") {
+		t.Errorf("answered is %v: %d %s", answered, got.Code, got.Body)
+	}
+}

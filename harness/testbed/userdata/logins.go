@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"net/url"
+	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/base/news"
@@ -18,9 +20,18 @@ type Login struct {
 	User, Password, Database string
 }
 
+// postgresSocket stands between the folder and the port in the path of a socket.
+const postgresSocket = "/.s.PGSQL."
+
 // URL is the entry of data for it.
 func (l Login) URL() url.URL {
 	u := url.URL{Scheme: l.Kind, Host: l.Addr, Path: "/" + l.Database}
+	if filepath.IsAbs(l.Addr) {
+		u.Host, u.RawQuery = "", "host="+l.Addr
+		if folder, port, is := strings.Cut(l.Addr, postgresSocket); is {
+			u.RawQuery = "host=" + folder + "&port=" + port
+		}
+	}
 	if l.Password != "" {
 		u.User = url.UserPassword(l.User, l.Password)
 	} else if l.User != "" {
@@ -39,7 +50,7 @@ func (s Source) Login() Login {
 		return Login{}
 	}
 	password, _ := u.User.Password()
-	return Login{s.Driver.Name, target.StoreAddress(u.Host), u.User.Username(), password, s.origin.Database()}
+	return Login{s.Driver.Name, cmp.Or(target.StoreAddress(u.Host), s.origin.Socket()), u.User.Username(), password, s.origin.Database()}
 }
 
 // Logins compares the SQL database that Dev has guessed from the settings with the log-ins of the service. These know
@@ -105,7 +116,7 @@ func (l *Logins) hasCopy() bool { return l.source.Name != "" && l.refused == nil
 
 func (l *Logins) isGuess(seen Login) bool {
 	guess := l.source.Login()
-	return seen.Addr == guess.Addr && seen.Database == cmp.Or(guess.Database, guess.User)
+	return target.LeadsTo(guess.Addr, seen.Addr) && seen.Database == cmp.Or(guess.Database, guess.User)
 }
 
 func (l *Logins) mayReplace(seen Login) bool {

@@ -56,3 +56,18 @@ func outcomeOf(guess Source, copying error, logins string) string {
 	}
 	return fmt.Sprint(instead.User, "/", instead.Database)
 }
+
+func TestALoginAtASocketIsFoundAgainInItsSource(t *testing.T) {
+	for want, seen := range map[string]Login{
+		"postgres://ann@/shop?host=/run/postgresql&port=5433": {Kind: "postgres", Addr: "/run/postgresql/.s.PGSQL.5433", User: "ann", Database: "shop"},
+		"mysql://ann@/shop?host=/run/mysqld/mysqld.sock":      {Kind: "mysql", Addr: "/run/mysqld/mysqld.sock", User: "ann", Database: "shop"},
+	} {
+		entry := seen.URL()
+		file := fmt.Sprintf("version: 6\nstart: {command: [server]}\nrequest: {path: /}\ndata: [dev, %q]", &entry)
+		sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{"idemstorm.yaml": {Data: []byte(file)}}))
+		check(t, err)
+		if l := (&Logins{source: sources[0]}); entry.String() != want || !l.isGuess(seen) {
+			t.Errorf("%s is read as %+v, want %s", &entry, sources[0].Login(), want)
+		}
+	}
+}

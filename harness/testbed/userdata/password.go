@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ const PasswordVariable = "IDEMSTORM_DEV_PASSWORD"
 // the service may not use. It goes only to an SQL server on this machine.
 func (s Source) withOwnPassword() Source {
 	login := s.Login()
-	if !s.Driver.SQL || login.Password != "" || login.User == "" || !strings.HasPrefix(login.Addr, "localhost:") {
+	if !s.Driver.SQL || login.Password != "" || login.User == "" || !strings.HasPrefix(login.Addr, "localhost:") && !filepath.IsAbs(login.Addr) {
 		return s
 	}
 	password := os.Getenv(PasswordVariable)

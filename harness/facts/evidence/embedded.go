@@ -106,6 +106,9 @@ var (
 // ParseAmount reads a number, which may be written as money: $1,200.50, or 1.200,50 EUR.
 func ParseAmount(text string) (n float64, ok bool) {
 	const longest = 40
+	if strings.Contains(text, ":") || strings.Count(text, "-") > 2 { // most such texts are times or UUIDs
+		return 0, false
+	}
 	n, err := strconv.ParseFloat(text, 64)
 	if err != nil && len(text) <= longest {
 		switch text = strings.TrimSpace(currencies.ReplaceAllString(text, "")); {

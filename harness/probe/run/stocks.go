@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
@@ -93,10 +94,10 @@ func (r *run) freshControls() map[string][][]effect.Change {
 
 // noteRanOut names a stock that the traffic has used up.
 func (r *run) noteRanOut(traffic []effect.Change) {
-	if len(r.stocks) == 0 {
-		return
+	isElsewhere := func(c effect.Change) bool {
+		return c.Old == nil || !slices.ContainsFunc(r.stocks, func(place string) bool { return strings.HasPrefix(place, c.TableName()) })
 	}
-	for _, s := range renew.Taken(traffic, 1) {
+	for _, s := range renew.Taken(slices.DeleteFunc(slices.Clone(traffic), isElsewhere), 1) {
 		if slices.Contains(r.stocks, s.Place.String()) {
 			r.facts.Doubts = schedule.AddNew(r.facts.Doubts, fmt.Sprintf("%s has run out, and could not be filled. Begin with more, such as by reset.sql", s.Place))
 		}

@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -161,5 +162,7 @@ func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 	clone.expectNoPassword(t)
 	p.add(t, "idemstorm.yaml", "may_repeat: [POST /login]\n")
 	p.expect(t, []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
+	p.add(t, "idemstorm.yaml", "must_not_repeat: ["+strconv.Quote(route)+"]\n")
+	p.expect(t, []string{"run", "race"}, 0, "Playing your clicks", route)
 	p.listen(t, 0, "✓ "+route, "--", "node", "server.js")
 }

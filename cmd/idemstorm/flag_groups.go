@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/idemstorm/idemstorm/cmd/internal/manpage"
 )
 
 // flagGroup is a heading of a command's help, with the names of its flags in the order in which they are shown.
@@ -49,7 +51,7 @@ func groupedFlags(cmd *cobra.Command) (sets []*pflag.FlagSet) {
 func printGroupedUsage(cmd *cobra.Command) error {
 	text := fmt.Sprintf("Usage:\n  %s\n\nExamples:\n%s\n", cmd.UseLine(), cmd.Example)
 	for _, set := range groupedFlags(cmd) {
-		text += fmt.Sprintf("\n%s:\n%s", set.Name(), set.FlagUsagesWrapped(120))
+		text += fmt.Sprintf("\n%s:\n%s", set.Name(), manpage.PlainSwitches(set.FlagUsagesWrapped(120)))
 	}
 	_, err := fmt.Fprint(cmd.OutOrStderr(), text)
 	return err

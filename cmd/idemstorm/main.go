@@ -19,6 +19,7 @@ import (
 )
 
 func main() {
+	_ = programs.LeaveToChildren("PGOPTIONS") // it would change our own connections; the name is valid
 	ctx := interrupt.UntilSignal()
 	root := newRootCommand()
 	stopPulse := console.StartPulse()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
+	"github.com/idemstorm/idemstorm/cmd/internal/manpage"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
@@ -18,6 +19,9 @@ import (
 func finish(cmd *cobra.Command) {
 	if flagGroups[cmd.CommandPath()] != nil {
 		cmd.SetUsageFunc(printGroupedUsage)
+	} else if !cmd.HasParent() {
+		cobra.AddTemplateFunc("plainSwitches", manpage.PlainSwitches)
+		cmd.SetUsageTemplate(strings.ReplaceAll(cmd.UsageTemplate(), ".FlagUsages |", ".FlagUsages | plainSwitches |"))
 	}
 	if choices, ok := argChoices[cmd.CommandPath()]; ok {
 		directive := cobra.ShellCompDirectiveNoFileComp

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
 
@@ -34,11 +35,12 @@ func (b *board) showOn(shown run.Progress) {
 }
 
 // tellEndOf writes a line such as "✓ POST /orders  no violation found (2 of 9 routes)", unless a table shows that.
+// A route that others may still race gets none.
 func (b *board) tellEndOf(route combined.Route, ended, all int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.table == nil {
-		b.o.tell(fmt.Sprintf("%s (%d of %d routes)", b.row(b.indexOf(route)), ended, all))
+	if row := b.row(b.indexOf(route)); b.table == nil && !strings.Contains(row, model.AwaitsPairs) {
+		b.o.tell(fmt.Sprintf("%s (%d of %d routes)", row, ended, all))
 	}
 }
 

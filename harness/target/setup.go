@@ -224,7 +224,7 @@ func (t Target) command(
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.WorkDir()
 	env, err := t.processEnv(who, a, fields)
-	cmd.Env = append(os.Environ(), env...)
+	cmd.Env = append(process.Environ(), env...)
 	return cmd, err
 }
 

@@ -144,6 +144,25 @@ func (d *Database) Drop(ctx context.Context) error {
 	return d.drop(ctx)
 }
 
+// ErrDatabaseEnded is the cause with which WhileRunning ends its context.
+var ErrDatabaseEnded = unreachable(errors.New("the test's PostgreSQL has ended by itself, as when memory runs out or it is killed; run again"))
+
+// WhileRunning returns a context that ends with a throwaway server which no fault strikes. The caller must call stop.
+func (d *Database) WhileRunning(ctx context.Context) (running context.Context, stop func()) {
+	running, end := context.WithCancelCause(ctx)
+	if d.Cluster != nil && !d.Exclusive {
+		ended := d.Cluster.Ended()
+		go func() {
+			select {
+			case <-ended:
+				end(ErrDatabaseEnded)
+			case <-running.Done():
+			}
+		}()
+	}
+	return running, func() { end(nil) }
+}
+
 // NewDatabase creates an empty database.
 func (p *Postgres) NewDatabase(ctx context.Context) (Database, error) {
 	if p.dsn != "" {

@@ -3,6 +3,8 @@
 package testbed
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -124,5 +126,25 @@ func TestAFileThatARequestWritesIsNoticed(t *testing.T) {
 	}
 	if err := os.Chtimes(file, later, later); err != nil || !b.FilesChangedSince(later) {
 		t.Errorf("a later change does not count: %v", err)
+	}
+}
+
+func TestTheEndOfTheSharedServerEndsItsContext(t *testing.T) {
+	server, err := OpenPostgres(t.Context(), PostgresOptions{Fast: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	database, err := server.NewDatabase(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	running, stop := database.WhileRunning(t.Context())
+	defer stop()
+	if err := errors.Join(running.Err(), database.Cluster.Kill()); err != nil {
+		t.Fatal(err)
+	}
+	if <-running.Done(); !errors.Is(context.Cause(running), ErrUnreachable) {
+		t.Errorf("it ends with %v", context.Cause(running))
 	}
 }

@@ -3,6 +3,8 @@ package model
 import (
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -41,8 +43,19 @@ func GateValue(g verdict.Gate) string {
 		return percent(float64(g.Errors.Count) / float64(g.Samples))
 	case g.Value == 0:
 		return wording.Dash
+	case g.Value != g.Limit && wording.Duration(g.Value) == wording.Duration(g.Limit):
+		return withDigitsToDiffer(g.Value, g.Limit)
 	}
 	return wording.Duration(g.Value)
+}
+
+// withDigitsToDiffer rounds a time no further than to where it differs from a limit.
+func withDigitsToDiffer(d, limit time.Duration) string {
+	unit := time.Millisecond
+	for unit > 1 && d.Round(unit) == limit {
+		unit /= 10
+	}
+	return strings.NewReplacer("ms", " ms", "µs", " µs", "s", " s").Replace(d.Round(unit).String())
 }
 
 // GateInterval is a dash for a gate without an interval.

@@ -122,6 +122,8 @@ func (f *ClaimOptions) Run(ctx context.Context, stdout, stderr io.Writer) error 
 		return exitcode.With(verdict.ExitUnreachable, err)
 	case err != nil:
 		return exitcode.With(verdict.ExitUnreachable, fmt.Errorf("bench claim: %w", err))
+	case result.Interrupted && len(result.Measurements) == 0:
+		return exitcode.With(verdict.ExitInconclusive, errors.New("interrupted before the first measurement"))
 	case result.Interrupted:
 		return exitcode.With(verdict.ExitInconclusive, errors.New("interrupted: the results so far are saved, and marked as interrupted"))
 	}

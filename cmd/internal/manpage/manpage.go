@@ -82,8 +82,14 @@ func roffFlags(flags *pflag.FlagSet) string {
 func FlagHelp(flag *pflag.Flag) (name, usage string, shown bool) {
 	var alone pflag.FlagSet
 	alone.AddFlag(flag)
-	name, usage, shown = strings.Cut(strings.TrimSpace(alone.FlagUsages()), "   ")
+	name, usage, shown = strings.Cut(strings.TrimSpace(PlainSwitches(alone.FlagUsages())), "   ")
 	return name, strings.Join(strings.Fields(usage), " "), shown
+}
+
+// PlainSwitches shows each switch in a text of pflag without the values that it may take.
+func PlainSwitches(usages string) string {
+	const values = "[=true|false]"
+	return strings.ReplaceAll(usages, values, strings.Repeat(" ", len(values)))
 }
 
 // Write writes a page for each command into dir. SOURCE_DATE_EPOCH fixes their date.

@@ -70,8 +70,14 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 	if r.Share == nil {
 		stages = append(stages, r.finalStages()...)
 	}
-	if err = r.calibrate(ctx); err == nil {
-		err = r.runStages(ctx, stages)
+	running, stop := r.bed.Database.WhileRunning(ctx)
+	defer stop()
+	if err = r.calibrate(running); err == nil {
+		err = r.runStages(running, stages)
+	}
+	if cause := context.Cause(running); errors.Is(cause, testbed.ErrDatabaseEnded) {
+		_ = r.giveBack(ctx, verdict.Run{}, cause) // nothing can be dropped from that server
+		return verdict.Run{}, cause
 	}
 	if errors.Is(err, linger.ErrOverdue) && r.Share == nil && !r.facts.Started.IsZero() {
 		err, r.facts.Doubts = nil, append(r.facts.Doubts, linger.ErrOverdue.Error()) // the answers can still be judged

@@ -45,7 +45,7 @@ type Preloads struct {
 
 // Write puts the preloads into a temporary folder. The caller must Close them.
 func Write() (*Preloads, error) {
-	folder, err := tempdir.New("idemstorm-stacks-")
+	folder, err := tempdir.Plain("idemstorm-stacks-")
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,8 @@ const (
 
 	fetchEvery = 5 * time.Millisecond // at most; a worker that has finished a task asks at once
 	lookEvery  = 300 * time.Millisecond
-	noWorkers  = time.Minute // how long a coordinator waits for the first worker, or for another
+	deadAfter  = 15 * time.Second // of silence, as of a process that is stopped
+	noWorkers  = time.Minute      // how long a coordinator waits for the first worker, or for another
 )
 
 // member is a connection to the queue. Its lock tells the others that this program lives.
@@ -143,11 +144,26 @@ func (m *member) watch(lost func(error)) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		if _, err := m.lock.WaitForNotification(ctx); ctx.Err() == nil {
+		if err := m.showLife(ctx); ctx.Err() == nil {
 			lost(fmt.Errorf("the connection to the queue was lost: %w", err))
 		}
 	}()
 	m.stop = func() { cancel(); <-done }
+}
+
+// showLife uses the lock's connection until that fails. The server ends it if this program falls silent.
+func (m *member) showLife(ctx context.Context) error {
+	const limitSilence = "SELECT set_config(name, $1, false) FROM pg_settings WHERE name = 'idle_session_timeout'" // PostgreSQL 13 lacks it
+	for {
+		if _, err := m.lock.Exec(ctx, limitSilence, fmt.Sprint(deadAfter.Milliseconds())); err != nil {
+			return err
+		}
+		waiting, cancel := context.WithTimeout(ctx, deadAfter/5)
+		_, err := m.lock.WaitForNotification(waiting)
+		if cancel(); ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+			return err
+		}
+	}
 }
 
 // clock is how far the queue's clock is ahead of this machine's. It can be wrong by half the time of the quickest answer.

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -129,7 +130,13 @@ func TestEveryTaskIsAnsweredOnce(t *testing.T) {
 	}
 }
 
-func TestTheTaskOfAKilledWorkerIsGivenToAnother(t *testing.T) {
+func TestTheTaskOfAKilledOrStoppedWorkerIsGivenToAnother(t *testing.T) {
+	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP} {
+		t.Run(signal.String(), func(t *testing.T) { expectAnswerAfter(t, signal) })
+	}
+}
+
+func expectAnswerAfter(t *testing.T, signal syscall.Signal) {
 	queue := newQueue(t)
 	c := coordinate(t, queue)
 	if err := c.Add(t.Context(), 1, "task"); err != nil {
@@ -148,10 +155,11 @@ func TestTheTaskOfAKilledWorkerIsGivenToAnother(t *testing.T) {
 	if _, err := output.Read(said); err != nil || string(said) != "begun\n" {
 		t.Errorf("the worker says %q, %v", said, err)
 	}
-	if err := worker.Process.Kill(); err != nil {
+	defer worker.Wait()
+	defer worker.Process.Kill()
+	if err := worker.Process.Signal(signal); err != nil {
 		t.Fatal(err)
 	}
-	_ = worker.Wait()
 	start(t, queue, same, echo)
 	var got string
 	if n, err := c.Answer(t.Context(), &got); n != 1 || err != nil || got != "setup task" {

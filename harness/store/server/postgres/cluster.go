@@ -375,3 +375,10 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 	return context.WithTimeout(ctx, startLimit)
 }
+
+// Ended is closed when the server that runs now has ended.
+func (c *Cluster) Ended() <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.server.exited
+}

@@ -47,6 +47,8 @@ func (c *comparer) twins(table string) []*row {
 func (c *comparer) addWitness(d *Difference, a aspect) {
 	indexes, changes := c.got.writesTo(a.Place), c.got.kept
 	switch {
+	case a.quantity == moved && !d.More && d.Seen == "0": // what has moved there is the work of other requests
+		return
 	case c.alike && d.Store == Calls && d.More && c.twins(a.Table) != nil: // other requests may have called meanwhile
 		indexes = slices.DeleteFunc(indexes, func(i int) bool {
 			return !c.twins(a.Table)[0].isOf(changes[i]) && !c.twins(a.Table)[1].isOf(changes[i])

@@ -75,7 +75,7 @@ func (ds *describer) describe(a aspect, found mismatch, done int, alike bool) st
 		}
 		return drift.String()
 	case a.quantity == moved:
-		return fmt.Sprintf("%s is not in the rows where it belongs: what moved between them is off by %s.", a.Place, show(off))
+		return fmt.Sprintf("%s moved between rows of %s instead of %s.", show(found.got), a.Place, show(found.want))
 	case a.quantity == shift:
 		return fmt.Sprintf("%s is off by %.4g days.", a.Place, float(off))
 	case done == 0:

@@ -2,6 +2,7 @@ package effect_test
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -101,5 +102,24 @@ func TestAJobIsOpenOnlyIfItsRowIsThere(t *testing.T) {
 		if w.Done = 1; model.HasOpenJobs(w) != open {
 			t.Errorf("after %d transactions: want %v", lifetime, open)
 		}
+	}
+}
+
+func TestALostTransferSaysHowMuchMoved(t *testing.T) {
+	move := func(s *service) {
+		s.set("wallets", "1", columns{"cents": s.number("wallets", "1", "cents") - 25})
+		s.set("wallets", "2", columns{"cents": s.number("wallets", "2", "cents") + 25})
+	}
+	shop := plain(0, part{
+		seed: func(s *service) {
+			s.set("wallets", "1", columns{"cents": 90000})
+			s.set("wallets", "2", columns{"cents": 0})
+		},
+		after: onExecutions(move),
+	})
+	shop.faults = []int{1}
+	found := shop.judge(shop.record()).Violated
+	if len(found) != 1 || !strings.Contains(found[0].Sentence, "0 moved between rows of wallets.cents instead of 25") {
+		t.Errorf("found %+v", found)
 	}
 }

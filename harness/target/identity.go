@@ -130,7 +130,7 @@ func (t Target) manyRequests() error {
 		e := endpoints[name]
 		texts := slices.AppendSeq([]string{e.Path, e.Body.Text}, maps.Values(e.Headers))
 		parts, _ := parseTemplate(strings.Join(texts, "\n"), t.requestFields()) // validateEndpoints has parsed them
-		if len(t.Steps(SetupForKey)) == 0 && !parts.uses("position") && !slices.ContainsFunc(parts, part.isUnique) {
+		if !e.IsRead() && len(t.Steps(SetupForKey)) == 0 && !parts.uses("position") && !slices.ContainsFunc(parts, part.isUnique) {
 			return fmt.Errorf("%s: without a key, nothing tells one operation from the next; "+
 				"put {{unique}} into it, or create its cart or invoice with setup", t.endpointField(name))
 		}

@@ -163,6 +163,6 @@ func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 	p.add(t, "idemstorm.yaml", "may_repeat: [POST /login]\n")
 	p.expect(t, []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
 	p.add(t, "idemstorm.yaml", "must_not_repeat: ["+strconv.Quote(route)+"]\n")
-	p.expect(t, []string{"run", "race"}, 0, "Playing your clicks", route)
+	p.expect(t, []string{"run", "race"}, 0, "Playing your clicks", "The load goes to "+route+".", "✓ race")
 	p.listen(t, 0, "✓ "+route, "--", "node", "server.js")
 }

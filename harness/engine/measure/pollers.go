@@ -9,22 +9,31 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // This file is about workers that look for their work from time to time.
 
-// Pollers follows one operation through the slow timers of a service with a worker. It returns the sites of those that
+// PollPeriod is how often the test fires the timers that Pollers finds.
+const PollPeriod = sleeps.QuickPeriod
+
+// MayPoll reports whether a service has a worker, and a slow timer by which that may look for work.
+func MayPoll(r operation.Runner) bool {
+	return len(Timers(r).MayPoll(nil)) > 0 && service.CalledCompanions(r.Testbed()) < len(r.Testbed().Target.Companions)
+}
+
+// Pollers follows one operation through the slow timers of such a service. It returns the sites of those that
 // take its work on, and do nothing without work. Pollers replaces the capture, so it precedes Runner.Observe.
 func Pollers(ctx context.Context, r operation.Runner, fresh func() operation.Operation) (found []string) {
 	bed := r.Testbed()
-	if len(Timers(r).MayPoll(nil)) == 0 || service.CalledCompanions(bed) == len(bed.Target.Companions) {
-		return nil
-	}
 	defer r.Observe(ctx, time.Now()).Close()
 	fire := func(sites ...string) effect.Window {
-		testbed.Preloads(bed).Fire(ctx, sites) // one that does not fire changes nothing
-		_ = service.Pause(ctx, service.Promptly)
+		hasSent, first := testbed.HasSent(bed), service.Promptly
+		if len(testbed.Preloads(bed).Fire(ctx, sites)) < len(sites) {
+			first = wait.Tick // it may have to connect
+		}
+		wait.ForLastChange(ctx, hasSent, first, 2*service.Promptly)
 		_ = r.Await(ctx, wait.Queues()) // the caller asks ctx
 		w := r.EndWindow(ctx)
 		w.Changes = r.Observer().WithoutJobRecords(w.Changes)

@@ -66,6 +66,9 @@ func AwaitLastTick(ctx context.Context, r operation.Runner) effect.Window {
 	return rest(ctx, r, effect.Tested, wait.Tick)
 }
 
+// ClockReaders lists the fired timers that have read a clock which the test cannot move.
+func ClockReaders(r operation.Runner) []string { return testbed.Preloads(r.Testbed()).ClockReaders() }
+
 // MayHideScheduler reports whether a scheduler that the project names may have jobs that FireTimers does not fire.
 func MayHideScheduler(r operation.Runner) bool {
 	fired, others := testbed.Preloads(r.Testbed()).Libraries()

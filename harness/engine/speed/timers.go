@@ -14,11 +14,12 @@ type Timers []sleeps.Timer
 // longestMet is the longest timer whose ticks the trials of a test are likely to meet.
 const longestMet = time.Minute
 
-// FireWithin is the length of the longest such timer; 0 for none.
+// FireWithin is the length of the longest such timer; 0 for none. A scheduled job follows the clock, so a trial may
+// meet even a rare one.
 func (t Timers) FireWithin() (longest time.Duration) {
 	for _, timer := range t {
-		if timer.Lasts <= longestMet {
-			longest = max(longest, timer.Lasts)
+		if timer.Lasts <= longestMet || timer.IsScheduled() {
+			longest = max(longest, min(timer.Lasts, longestMet))
 		}
 	}
 	return longest

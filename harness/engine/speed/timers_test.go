@@ -18,3 +18,20 @@ func TestEachSiteOfALongTimerIsFiredOnce(t *testing.T) {
 		t.Errorf("meets ticks within %v, and fires %q, up to %v", timers.FireWithin(), sites, longest)
 	}
 }
+
+func TestOnlyAWorkersOwnSlowTimerMayPoll(t *testing.T) {
+	nightly := Timers{{Site: "the scheduled job sweep", Lasts: 24 * time.Hour}}
+	all := append(Timers{
+		{Site: "beat.js:1", Lasts: time.Second},
+		{Site: "hold.js:4", Lasts: 30 * time.Second},
+		{Site: "payout.js:2", Lasts: time.Hour},
+		{Site: "relay.js:9", Lasts: 5 * time.Second},
+		{Site: "the scheduled job weigh", Lasts: 15 * time.Second},
+	}, nightly...)
+	if got := all.MayPoll([]string{"hold.js:4"}); !slices.Equal(got, []string{"relay.js:9"}) {
+		t.Errorf("these may poll: %q", got)
+	}
+	if got := nightly.FireWithin(); got != longestMet {
+		t.Errorf("a trial meets a nightly job within %v", got)
+	}
+}

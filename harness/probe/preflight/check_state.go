@@ -70,6 +70,7 @@ type targetCheck struct {
 	tableless   bool           // the target file has no schema, and the database has no table, or not those of the evidence
 
 	findsProfile bool // see Listener
+	triedPollers bool // see quickenPollers
 	triedSleeps  bool // it has sent an operation at each speed
 }
 

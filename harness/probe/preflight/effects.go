@@ -22,7 +22,9 @@ import (
 )
 
 // showEffects runs the controls. It says what one request does, and proposes a declaration for each ambiguous place.
-func (c *targetCheck) showEffects(ctx context.Context) error {
+func (c *targetCheck) showEffects(ctx context.Context) error { return c.learnEffects(ctx, false) }
+
+func (c *targetCheck) learnEffects(ctx context.Context, again bool) error {
 	c.quickenPollers(ctx)
 	o := c.ops.Observe(ctx, c.started)
 	defer o.Close()
@@ -35,6 +37,10 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	if c.failed {
 		return nil
+	}
+	if !c.triedPollers && !again && measure.MayPoll(c.ops) { // its worker was still starting
+		o.Close()
+		return c.learnEffects(ctx, true)
 	}
 	c.ops.Expect(operation.Waits{QueuesNothing: learner.Set().QueuesNothing()})
 	c.ops.Expect(operation.Waits{Prompt: c.ops.Waits().QueuesNothing && learner.Set().Prompt()}) // the first line shortens the lag

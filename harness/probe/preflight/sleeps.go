@@ -8,15 +8,17 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/sandbox/sleeps"
 )
 
 // quickenPollers precedes the controls, so that they have the work of a worker that looks for it seldom.
 func (c *targetCheck) quickenPollers(ctx context.Context) {
+	if c.triedPollers = measure.MayPoll(c.ops); !c.triedPollers {
+		return
+	}
 	fresh := func() operation.Operation { return controls.Fresh(controls.WithClient(c.Client), 0) }
 	if pollers := measure.Pollers(ctx, c.ops, fresh); len(pollers) > 0 {
 		c.ops.Expect(operation.Waits{Pollers: pollers})
-		c.addSuccess("workers: the timer at %s takes the work on. The test fires it every %v", strings.Join(pollers, " and "), sleeps.QuickPeriod)
+		c.addSuccess("workers: the timer at %s takes the work on. The test fires it every %v", strings.Join(pollers, " and "), measure.PollPeriod)
 	}
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // Timers that count from the start of their process are as far apart as these starts. A write waits for that long,
@@ -153,7 +152,7 @@ func (p *pair) wait(ctx context.Context) error {
 	}
 	f.Single = append(f.Single, measure.AwaitLastTick(ctx, p.single.Operations))
 	isOwn := func(text string) bool { return !p.usual.Attached().Jobs.Sends(text) }
-	p.ticked, p.clockReaders = slices.ContainsFunc(p.meeting.steps(), isOwn), testbed.Preloads(p.usual.Testbed).ClockReaders()
+	p.ticked, p.clockReaders = slices.ContainsFunc(p.meeting.steps(), isOwn), measure.ClockReaders(p.usual.Operations)
 	f.Shared, f.Twinned = p.meeting.shared(), target.Twinned(p.host.traffic.Target)
 	for _, s := range []*pool.Session{p.single, p.usual} {
 		addSeen(&f.Effects, s.Observer.Facts())

@@ -18,7 +18,7 @@ func (x *crashRun) askForStored(ctx context.Context, c explore.Case, plays []exp
 	status := plays[0].Sent[0].Status
 	hasAged := x.Outlasted || slices.Contains(x.storedErrors, status) // the replay of a finding ages nothing
 	work := x.Known.Snapshot().Work
-	if !hasAged || work == nil || work.Scheduler || !repeatsOneError(plays[0].Sent) || !explore.WroteAfterFault(x.Stage) {
+	if !hasAged || work == nil || work.Scheduler || status/100 != 5 || !explore.WroteAfterFault(x.Stage) {
 		return plays, false
 	}
 	if unfired := measure.FireTimers(ctx, x.Ops); len(unfired) > 0 {
@@ -31,10 +31,10 @@ func (x *crashRun) askForStored(ctx context.Context, c explore.Case, plays []exp
 	return plays, stored
 }
 
-// repeatsOneError reports whether two processes have given the same 5xx to each attempt.
+// repeatsOneError reports whether two processes have given the same answer to each attempt.
 func repeatsOneError(sent []explore.Attempt) bool {
 	first := sent[0]
 	differs := func(a explore.Attempt) bool { return a.Status != first.Status || !bytes.Equal(a.Answer, first.Answer) }
 	isElsewhere := func(a explore.Attempt) bool { return a.Replica != first.Replica }
-	return first.Status/100 == 5 && !slices.ContainsFunc(sent, differs) && slices.ContainsFunc(sent, isElsewhere)
+	return !slices.ContainsFunc(sent, differs) && slices.ContainsFunc(sent, isElsewhere)
 }

@@ -21,6 +21,7 @@ func Groups(whole Target, text []byte, names []string) (groups []Target, _ error
 			return nil, err
 		}
 		group.file, group.Start.Downloads = whole.file, whole.Start.Downloads // a flag may have set it
+		group.Redactor().AddAllOf(whole.Redactor())                           // a recording has shown what was typed
 		groups = append(groups, group)
 	}
 	return groups, nil

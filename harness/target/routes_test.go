@@ -89,3 +89,21 @@ auth: {Authorization: "{{token}}"}
 		t.Errorf("%v and %v of %+v", own, login, g.Setup)
 	}
 }
+
+func TestAGroupHidesWhatTheWholeHasLearned(t *testing.T) {
+	whole, err := target.Parse("/project/idemstorm.yaml", []byte(withEndpoints))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const typed = "made-up-password-7"
+	whole.Redactor().Add(typed)
+	groups, err := target.Groups(whole, []byte(withEndpoints), whole.RouteNames())
+	if err != nil || len(groups) == 0 {
+		t.Fatalf("%v: %d groups", err, len(groups))
+	}
+	for _, g := range groups {
+		if line := g.Redactor().Text("log-in with " + typed); !strings.HasPrefix(line, "log-in with redacted-") {
+			t.Error(line)
+		}
+	}
+}

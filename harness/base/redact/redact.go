@@ -65,6 +65,25 @@ func (r *Redactor) Add(values ...string) {
 	}
 }
 
+// AddAllOf adds the secrets that another redactor knows by now.
+func (r *Redactor) AddAllOf(other *Redactor) {
+	from := other.Fork()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for value := range from.known.values {
+		if !from.kept[value] {
+			r.known.insert(value)
+		}
+	}
+	r.known.short = slices.Concat(r.known.short, from.known.short)
+	typed := map[string][]string{} // forks share the old one
+	maps.Copy(typed, r.typed)
+	for field, values := range from.typed {
+		typed[field] = slices.Concat(typed[field], values)
+	}
+	r.typed = typed
+}
+
 // Keep takes back values that were learned but are no secrets, such as an idempotency key in a field named token.
 func (r *Redactor) Keep(values ...string) {
 	r.mu.Lock()

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 // This file tells an error that the service has saved as the answer from a claim that may still expire.
@@ -21,7 +22,7 @@ func (x *crashRun) askForStored(ctx context.Context, c explore.Case, plays []exp
 	if !hasAged || work == nil || work.Scheduler || status/100 != 5 || !explore.WroteAfterFault(x.Stage) {
 		return plays, false
 	}
-	if unfired := measure.FireTimers(ctx, x.Ops); len(unfired) > 0 {
+	if !testbed.SeesAllTimers(x.Bed) || len(measure.FireTimers(ctx, x.Ops)) > 0 { // such a timer may open the key again
 		return plays, false
 	}
 	plays = x.AskUntilFinal(ctx, c, plays, rig.LongEnough)

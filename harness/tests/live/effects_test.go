@@ -181,7 +181,7 @@ func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 	for name, c := range map[string]struct{ sql, run, crash string }{
 		"a date":    {extendSQL, "plans.ends_at was changed", "plans.ends_at was changed 1 more time"},
 		"a text":    {pointsSQL, "changed plans.points by", "plans.points changed by 5, but one execution changes it by 2.5"},
-		"JSON":      {coinsSQL, "rows of plans.wallet.coins", "plans.wallet.coins is not in the rows"},
+		"JSON":      {coinsSQL, "rows of plans.wallet.coins", "40 moved between rows of plans.wallet.coins instead of 20"},
 		"a new row": {"INSERT INTO invoices VALUES (@key, 40) ON CONFLICT (key) DO UPDATE SET total = invoices.total + 40", "changed invoices.total by", "invoices.total changed by 80, but one execution changes it by 40"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -75,7 +75,7 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 	for _, k := range rec.reads {
 		x.reads = append(x.reads, x.withWays(&route{Route: combined.Route{Name: k.Name}, kept: k}))
 	}
-	tried := slices.Clone(open)
+	var loaded []string
 	for len(open) > 0 { // each round ends the search of the route whose data it has
 		last := slices.MaxFunc(open, byRecording)
 		open = slices.DeleteFunc(open, func(r *loadRoute) bool { return r == last })
@@ -92,23 +92,13 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		}
 		open = slices.DeleteFunc(left, func(r *loadRoute) bool { return r == last })
 		if load.State != nil {
-			loads = append(loads, load)
+			loads, loaded = append(loads, load), append(loaded, load.Routes...)
 		}
 	}
-	tellLoaded(o, tried)
+	if len(loaded) > 0 {
+		o.tell("The load goes to " + strings.Join(loaded, ", ") + ".")
+	}
 	return loads, missed, nil
-}
-
-func tellLoaded(o Options, tried []*loadRoute) {
-	var names []string
-	for _, r := range tried {
-		if r.NotTested == "" {
-			names = append(names, r.Name)
-		}
-	}
-	if len(names) > 0 {
-		o.tell("The load goes to " + strings.Join(names, ", ") + ".")
-	}
 }
 
 func byRecording(a, b *loadRoute) int { return a.kept.Number() - b.kept.Number() }

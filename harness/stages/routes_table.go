@@ -39,8 +39,8 @@ func (b *board) showOn(shown run.Progress) {
 func (b *board) tellEndOf(route combined.Route, ended, all int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if row := b.row(b.indexOf(route)); b.table == nil && !strings.Contains(row, model.AwaitsPairs) {
-		b.o.tell(fmt.Sprintf("%s (%d of %d routes)", row, ended, all))
+	if i := b.indexOf(route); b.table == nil && !model.RouteSoFar(b.soFar(i)).AwaitsPairs {
+		b.o.tell(fmt.Sprintf("%s (%d of %d routes)", b.row(i), ended, all))
 	}
 }
 
@@ -78,8 +78,8 @@ func (b *board) pairsWith(i int) (stages []combined.Stage) {
 	return stages
 }
 
-// row is the line of the i-th route. The caller holds the lock.
-func (b *board) row(i int) string {
+// soFar is the result of the i-th route, after the stages of other routes that concern it. The caller holds the lock.
+func (b *board) soFar(i int) combined.Result {
 	of := b.o.Target
 	own := b.results[i]
 	own.Routes = b.routes
@@ -92,7 +92,12 @@ func (b *board) row(i int) string {
 		own.Stages[n].Route = b.routes[i].Name
 	}
 	own.Stages = append(b.pairsWith(i), own.Stages...)
+	return own
+}
+
+// row is the line of the i-th route. The caller holds the lock.
+func (b *board) row(i int) string {
 	var row strings.Builder
-	_ = reports.Combined(own).WriteLastStage(&row, terminal.Terminal{Width: 80}) // a builder takes all
-	return of.Redactor().Text(strings.TrimSpace(row.String()))
+	_ = reports.Combined(b.soFar(i)).WriteLastStage(&row, terminal.Terminal{Width: 80}) // a builder takes all
+	return b.o.Target.Redactor().Text(strings.TrimSpace(row.String()))
 }

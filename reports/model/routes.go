@@ -29,6 +29,8 @@ type Route struct {
 	Own    *Test  // nil if it was not tested
 	Cells  []routeCell
 
+	AwaitsPairs bool // its own stages have passed, and a running test may still race it with other routes
+
 	Shared   []Finding // of pairs; the test of their Rival has found them
 	standing standing
 }

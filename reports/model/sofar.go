@@ -8,9 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 )
 
-// AwaitsPairs begins what a route says whose own stages have passed.
-const AwaitsPairs = "waiting for its pairs"
-
 // RouteSoFar is the route of the newest stage, while the test of several routes runs. The stages of other
 // routes are those that may still race it, or whose race has failed. It judges only the latter.
 func RouteSoFar(r combined.Result) Route {
@@ -47,7 +44,7 @@ func RouteSoFar(r combined.Result) Route {
 	case open > 0:
 		l.Status, l.Says = result.NotJudged, fmt.Sprintf("running, %d of %d stages done", done, done+open)
 	case l.Status == result.Held && awaitsPairs:
-		l.Status, l.Says = result.NotJudged, AwaitsPairs+" with other routes"
+		l.Status, l.Says, l.AwaitsPairs = result.NotJudged, "waiting for its pairs with other routes", true
 	case l.JustPassed():
 		l.Says = "no violation found"
 	}

@@ -76,12 +76,7 @@ func (r *Redactor) AddAllOf(other *Redactor) {
 		}
 	}
 	r.known.short = slices.Concat(r.known.short, from.known.short)
-	typed := map[string][]string{} // forks share the old one
-	maps.Copy(typed, r.typed)
-	for field, values := range from.typed {
-		typed[field] = slices.Concat(typed[field], values)
-	}
-	r.typed = typed
+	r.addTyped(from.typed)
 }
 
 // Keep takes back values that were learned but are no secrets, such as an idempotency key in a field named token.

@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +18,7 @@ type Typed struct {
 func AddTyped(r *Redactor, values ...Typed) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	byField := map[string][]string{} // forks share the old one
+	byField := map[string][]string{}
 	for _, v := range values {
 		field := lastWord(v.Field)
 		byField[field] = append(byField[field], v.Value)
@@ -28,10 +29,16 @@ func AddTyped(r *Redactor, values ...Typed) {
 			r.known.insert(strconv.Quote(v.Value))
 		}
 	}
-	for field, earlier := range r.typed {
-		byField[field] = append(byField[field], earlier...)
+	r.addTyped(byField)
+}
+
+// addTyped makes a new map, since forks share the old one. The caller holds the lock.
+func (r *Redactor) addTyped(byField map[string][]string) {
+	all := maps.Collect(maps.All(r.typed))
+	for field, values := range byField {
+		all[field] = slices.Concat(values, all[field])
 	}
-	r.typed = byField
+	r.typed = all
 }
 
 // Pseudonym replaces a value of which only the caller knows that it is secret.

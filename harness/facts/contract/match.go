@@ -107,11 +107,7 @@ func (m *Meanings) propose(a Received) string {
 		if !isMember || usual {
 			continue
 		}
-		value := gjson.GetBytes(a.Body, path)
-		if value.Type == gjson.String {
-			value.Raw = fmt.Sprintf("%q", generalize(value.Str))
-		}
-		members = append(members, fmt.Sprintf("%q: %s", path, value.Raw))
+		members = append(members, fmt.Sprintf("%q: %s", path, generalizeValue(gjson.GetBytes(a.Body, path))))
 	}
 	// A number may be an id or a time. It is named only if there is no other.
 	if stable := slices.DeleteFunc(slices.Clone(members), endsInNumber); len(stable) > 0 {
@@ -140,4 +136,12 @@ func generalize(text string) string {
 		text = strings.ToValidUTF8(text[:proposedBytes], "") + "*"
 	}
 	return text
+}
+
+// generalizeValue writes a JSON value for a match, with a text as its pattern.
+func generalizeValue(value gjson.Result) string {
+	if value.Type == gjson.String {
+		return fmt.Sprintf("%q", generalize(value.Str))
+	}
+	return value.Raw
 }

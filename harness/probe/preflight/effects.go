@@ -86,7 +86,7 @@ func (c *targetCheck) learnEffects(ctx context.Context, again bool) error {
 		c.say(CheckNote{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. "+
 			`All requests without a key seem to get the same stored answer. The scenario "answers" tests this`, c.live.Keyless)})
 	}
-	if c.askAboutReached(o); !c.failed && (c.endIfNothingShows(o) || c.endIfWorkLacksRows(o)) {
+	if c.askAboutReached(o); !c.failed && (c.endIfNothingShows(o) || c.endIfWorkLacksRows(o) || c.endIfAllDeclined(o)) {
 		return nil
 	}
 	judged := judgeControls(o.Facts())

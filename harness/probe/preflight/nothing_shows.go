@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -98,4 +99,19 @@ func (c *targetCheck) endIfWorkLacksRows(o *observe.Observer) (ended bool) {
 			c.Target.Words().Request, table, shortStatement(c.Target.Redactor().Text(c.inVain[at])))
 	}
 	return at >= 0
+}
+
+// endIfAllDeclined fails the check if no request got a success. If invented answers may be the cause, their experiment
+// comes first and has the better question, so this one only stays open.
+func (c *targetCheck) endIfAllDeclined(o *observe.Observer) (ended bool) {
+	q, asks := invariant.AskIfAllDeclined(&c.Contract.Meanings, o.Facts().Controls)
+	if !asks {
+		return false
+	}
+	kind := Unjudged
+	if ended = len(c.invented.calls) == 0; ended {
+		kind = Fails
+	}
+	c.ask(CheckNote{kind, q.Text + " " + q.Fixes[0].String()}, q)
+	return ended
 }

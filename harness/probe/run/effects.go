@@ -52,6 +52,7 @@ func (r *run) readControls(ctx context.Context) (err error) {
 		return err
 	}
 	r.observer.Update(func(f *effect.Facts) { f.Doubled = r.client.Doubled })
+	r.doubtDeclinedRoutes()
 	model := r.observer.Model()
 	r.live.Keyless = model.SharedKeylessAnswer()
 	if does := model.OneRequest(); len(does) > 0 {

@@ -1,14 +1,12 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/base/tempdir"
@@ -34,10 +32,8 @@ func (o Options) inPrivate(record func(Options) (verdict.Run, error)) (out verdi
 	private.Dir = folder.Path
 	facts, err := record(private)
 
-	judgeReal, await := private.judgingReal(facts, err == nil)
 	p := publisher{from: private.Dir, to: o.Dir, secrets: o.redactor()}
 	unsaved := p.publish()
-	await()
 	if err == nil && unsaved != nil && o.Share == nil { // a full disk hides no finding
 		if actual, err := private.judge(facts); err == nil {
 			out = redactRun(p.secrets, actual)
@@ -59,7 +55,7 @@ func (o Options) inPrivate(record func(Options) (verdict.Run, error)) (out verdi
 	}
 	factsChanged := slices.ContainsFunc(p.changed, func(name string) bool { return !strings.HasSuffix(name, ".log") })
 	if hasRealValues := len(facts.Redacted) == 0; factsChanged && hasRealValues {
-		if out, err = o.keepVerdict(out, facts, p, judgeReal); err != nil {
+		if out, err = o.keepVerdict(out, facts, p); err != nil {
 			return out, err
 		}
 	}
@@ -94,29 +90,13 @@ func (o Options) judge(facts verdict.Run) (verdict.Run, error) {
 	return judge(o.Dir, facts)
 }
 
-// judgingReal returns the judgement of the real values. For a small run that has ended, it begins at once, beside the
-// redaction. await waits for that.
-func (o Options) judgingReal(facts verdict.Run, ended bool) (judged func() (verdict.Run, error), await func()) {
-	judged = sync.OnceValues(func() (verdict.Run, error) { return judge(o.Dir, withoutPlanDigest(facts)) })
-	var early sync.WaitGroup
-	if r := cmp.Or(o.lender, &Lender{}).run; ended && r != nil && !r.shared && r.whole != nil && r.whole.Total() <= mostInMemory {
-		early.Go(func() { _, _ = judged() }) // its next caller gets the result
-	}
-	return judged, early.Wait
-}
-
-// withoutPlanDigest leaves out a check that no share would pass.
-func withoutPlanDigest(facts verdict.Run) verdict.Run {
-	facts.Redacted = []string{FilePlan}
-	return facts
-}
-
 // keepVerdict returns the redacted run if the real values give the same result. Otherwise it returns theirs.
-func (o Options) keepVerdict(redacted, facts verdict.Run, p publisher, judgeReal func() (verdict.Run, error)) (verdict.Run, error) {
-	actual, err := judgeReal()
+func (o Options) keepVerdict(redacted, facts verdict.Run, p publisher) (verdict.Run, error) {
+	facts.Redacted = []string{FilePlan} // leaves out the check of its digest, which no share would pass
+	actual, err := judge(p.from, facts)
 	compared := redacted
 	if err == nil && o.Share != nil { // without evidence, so this compares what the answers mean
-		compared, err = judge(p.to, withoutPlanDigest(facts))
+		compared, err = judge(p.to, facts)
 	}
 	if err != nil || sameResult(actual, compared) {
 		return redacted, err

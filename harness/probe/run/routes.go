@@ -8,7 +8,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
@@ -90,5 +92,23 @@ func (r *run) watchUse() (begin, end func(context.Context) error) {
 			r.NoteUnused(count().Unchanged(before), len(r.Target.Companions) == 0 && !r.ops.Traits().DefersWork)
 		}
 		return nil
+	}
+}
+
+// doubtDeclinedRoutes keeps a run from passing in which a route answers each new request with an error in a 200. A test
+// has asked about that in its check.
+func (r *run) doubtDeclinedRoutes() {
+	if r.lender.Known.Check != nil {
+		return
+	}
+	facts := r.observer.Facts()
+	ofRoutes := [][]effect.Window{facts.Controls}
+	for _, route := range facts.Routes {
+		ofRoutes = append(ofRoutes, route.Controls)
+	}
+	for _, controls := range ofRoutes {
+		if q, asks := invariant.AskIfAllDeclined(&r.contract.Meanings, controls); asks {
+			r.facts.Doubts = schedule.AddNew(r.facts.Doubts, q.Text+" "+q.Fixes[0].String())
+		}
 	}
 }

@@ -45,6 +45,7 @@ func TestEachProcessOfTheProjectRunsOrIsNamed(t *testing.T) {
 		"the same in both files":    {api + "\n  jobs: {build: ., command: sh w.sh, scale: 2}", "worker: sh w.sh", "worker++"},
 		"perhaps the same":          {api + "\n  jobs: {build: ., command: sh j.sh}", "worker: sh w.sh", "worker jobs?"},
 		"a console hides no worker": {api + "\n  jobs: {build: ., command: sh j.sh}", "console: sh", "console? jobs"},
+		"any line of a Procfile":    {api, "web: sh w.sh\nfulfil: sh f.sh\ncss: sh build.sh", "fulfil css?"},
 		"a port in the Procfile":    {api, "web: sh w.sh $PORT\nworker: sh j.sh --metrics $PORT", "worker"},
 		"web is not the server":     {api, "web: sh w.sh\nconsumer: sh api.sh", "web?"},
 	} {

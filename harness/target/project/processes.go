@@ -62,6 +62,8 @@ var (
 	// works tells a worker from a console, a backup, a linter or a test runner.
 	works = regexp.MustCompile(`(?i)work|consum|queue|job|task|sidekiq|celery|resque|\brq\b|huey|dramatiq|horizon|clock|schedul|\bbeat\b|` +
 		`cron|relay|outbox|dispatch|processor|projector|listen|subscrib|publish|sender|mailer|notifi|poll|daemon|background`)
+	// byHand tells the lines of a Procfile that people start themselves, and those that only build assets.
+	byHand       = regexp.MustCompile(`(?i)console|shell|\brepl\b|^rake\b|^(js|css|assets)\b|backup|dump|seed|migrat|webpack|vite|tailwind|esbuild`)
 	checks       = regexp.MustCompile(`(?i)(^|[^a-z])(tests?|specs?|e2e|lint|jest|vitest|pytest|rspec|phpunit)([^a-z]|$)`)
 	startsAll    = regexp.MustCompile(`\b(foreman|honcho|overmind|hivemind|goreman|forego|nf) (start|s)\b|heroku local|bin/dev\b`)
 	absolutePath = regexp.MustCompile(`(^|\s)/\S*/`)
@@ -234,7 +236,9 @@ func (p Project) worker(c Process, mayServe bool) Process {
 	if words := strings.Fields(strings.Join(c.Command, " ")); mayServe && len(words) > 0 {
 		signs = lineOf(words[len(words)-1:])
 	}
-	if c = p.examine(c); c.Doubt == "" && (!works.MatchString(signs) || checks.MatchString(line)) {
+	// Foreman and Heroku run each line of a Procfile, whatever its name. One that is left out could hide doubled work.
+	isWorker := works.MatchString(signs) || c.Source == "Procfile" && !mayServe && !byHand.MatchString(line)
+	if c = p.examine(c); c.Doubt == "" && (!isWorker || checks.MatchString(line)) {
 		c.Doubt = "it does not look like a worker"
 	}
 	return c

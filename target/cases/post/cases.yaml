@@ -29,6 +29,25 @@ cases:
           - {run: idemstorm check out, exit: 1, says: saved it as failed}
       - {name: for a while, env: {BROKEN: ""}, exit: 0, says: Passed}
 
+  - name: an error with status 200 is no success
+    write:
+      idemstorm.yaml: |
+        <post>
+        <node>
+        request: {path: /refunds, body: {cents: 740}}
+        <answers>
+    cases:
+      - name: undeclared
+        with: {answers: ""}
+        exit: 5
+        says: [200 with an error (the till is empty), 'answers: {success: [{status: 200, json: {"success": false}}]}']
+        then:
+          - {run: idemstorm run race --out=race, exit: 5, says: its work may never have run}
+      - name: declared
+        with: {answers: 'answers: {success: [{status: 200, json: {"success": false}}]}'}
+        run: idemstorm test --out=out --only race
+        exit: 0
+
   - name: a worker that polls seldom
     write:
       idemstorm.yaml: |

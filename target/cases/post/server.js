@@ -17,6 +17,13 @@ const routes = {
     return [label.state === 'bought' ? 201 : 502, { state: label.state }];
   },
 
+  // The till is empty, so each refund is only logged as declined.
+  async '/refunds'(key, { cents }) {
+    await db.query(`INSERT INTO labels (key, state) VALUES ($1, 'declined') ON CONFLICT DO NOTHING`, [key]);
+    await db.query('INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, -cents]);
+    return [200, { success: false, message: 'the till is empty' }];
+  },
+
   async '/parcels'(key, { cents }) {
     await db.query('INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, cents]);
     return [201, (await db.query('SELECT id FROM parcels WHERE key = $1', [key])).rows[0]];

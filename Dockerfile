@@ -10,7 +10,7 @@
 #
 #   docker build --tag idemstorm-server --target server .
 
-FROM golang:1.27-bookworm AS build
+FROM golang:1.27-trixie AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
@@ -23,7 +23,7 @@ COPY --from=build --chown=65532:65532 /ledger /ledger
 USER 65532:65532
 ENTRYPOINT ["/idemstorm"]
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates postgresql-common \
     && echo "create_main_cluster = false" >> /etc/postgresql-common/createcluster.conf \

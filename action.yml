@@ -76,7 +76,7 @@ runs:
     - name: Look for the build of an earlier job
       id: cache
       if: ${{ inputs.version == 'latest' }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with: {path: "${{ steps.build.outputs.bin }}", key: "${{ steps.build.outputs.key }}"}
     - name: Install idemstorm
       id: install
@@ -99,7 +99,7 @@ runs:
     - name: Keep the build, also if the test fails
       id: keep
       if: ${{ steps.install.outputs.built == 'true' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with: {path: "${{ steps.build.outputs.bin }}", key: "${{ steps.build.outputs.key }}"}
     - name: Give the job its Go back
       id: restore

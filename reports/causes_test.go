@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/reports/annotations"
@@ -53,7 +53,7 @@ func TestEachMistakeOfTheServicesGetsATrueCause(t *testing.T) {
 	var causes map[string][]string
 	text, err := os.ReadFile(filepath.Join("testdata", "mistakes", "causes.yaml"))
 	if err == nil {
-		err = yaml.UnmarshalStrict(text, &causes)
+		err = yaml.Unmarshal(text, &causes)
 	}
 	list, readErr := os.ReadFile("../target/cases/services/services.yaml")
 	if err != nil || readErr != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 type step struct {
@@ -39,7 +39,7 @@ func readAction(t *testing.T) (a action) {
 	t.Helper()
 	text, err := os.ReadFile("../../action.yml")
 	if err == nil {
-		err = yaml.UnmarshalWithOptions(text, &a, yaml.Strict())
+		err = yaml.Load(text, &a, yaml.WithKnownFields())
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/store/server/postgres"
@@ -39,7 +39,7 @@ func readCIPage(t *testing.T) ciPage {
 
 func (p ciPage) decode(t *testing.T, file string, into any) {
 	t.Helper()
-	if err := yaml.UnmarshalWithOptions([]byte(p.blocks[file]), into, yaml.Strict()); err != nil || p.blocks[file] == "" {
+	if err := yaml.Load([]byte(p.blocks[file]), into, yaml.WithKnownFields()); err != nil || p.blocks[file] == "" {
 		t.Fatalf("%s: %v", file, err)
 	}
 }

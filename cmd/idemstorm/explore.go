@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -15,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // commandAgain returns the command line that repeats an exploration. It leaves out the flags that only affect the output.
@@ -37,7 +37,7 @@ func commandAgain(cmd *cobra.Command) string {
 		case value == "false":
 			words = append(words, "--"+name+"=false")
 		default:
-			words = append(words, "--"+name, run.Quote(value))
+			words = append(words, "--"+name, shellescape.Quote(value))
 		}
 	}
 	return strings.Join(words, " ")

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -16,7 +16,9 @@ import (
 type manifest struct {
 	Data map[string]string
 	Spec struct {
-		Selector struct{ MatchLabels map[string]string }
+		Selector struct {
+			MatchLabels map[string]string `yaml:"matchLabels"`
+		}
 		Template struct {
 			Metadata struct{ Labels map[string]string }
 			Spec     struct{ Containers []struct{ Args []string } }

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -10,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/bmatcuk/doublestar/v4"
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -101,7 +102,11 @@ func loadExample(t *testing.T, text string) error {
 }
 
 func checkYAML(name, text string) error {
-	value, err := yaml.YAMLToJSON([]byte(text))
+	var tree any
+	if err := yaml.Unmarshal([]byte(text), &tree); err != nil {
+		return err
+	}
+	value, err := json.Marshal(tree)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"al.essio.dev/pkg/shellescape"
 )
 
 // SeedVariable is the environment variable that fixes the seed of every run of a test binary: a number from 1.
@@ -47,10 +49,10 @@ func again(test string, seed uint64) string {
 	for part := range strings.SplitSeq(test, "/") {
 		patterns = append(patterns, "^"+regexp.QuoteMeta(part)+"$")
 	}
-	pattern := strings.ReplaceAll(strings.Join(patterns, "/"), "'", `'\''`)
+	pattern := shellescape.Quote(strings.Join(patterns, "/"))
 	path := "."
 	if info, known := debug.ReadBuildInfo(); known && info.Path != "" {
 		path = strings.TrimSuffix(info.Path, ".test")
 	}
-	return fmt.Sprintf("%s=%d go test -count=1 -run '%s' %s", SeedVariable, seed, pattern, path)
+	return fmt.Sprintf("%s=%d go test -count=1 -run %s %s", SeedVariable, seed, pattern, path)
 }

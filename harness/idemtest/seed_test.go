@@ -86,7 +86,7 @@ func TestTheCommandThatRunsATestAgainIsOneOfTheShells(t *testing.T) {
 	r := record(t, func(r testing.TB) {
 		idemtest.Run(artefacts{r, t.TempDir(), "TestIt/it's_(odd)"}, idemtest.Handler(service), e, idemtest.Count(service.count))
 	})
-	r.mustSay(t, `'^TestIt$/^it'\''s_\(odd\)$'`)
+	r.mustSay(t, `'^TestIt$/^it'"'"'s_\(odd\)$'`)
 }
 
 // timed is a test whose time is up.

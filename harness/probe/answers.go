@@ -8,13 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports/html"
 )
 
@@ -130,4 +131,4 @@ func readResult[T any](dir string) (saved T, err error) {
 }
 
 // TestCommand is the command that tests the service of a target file.
-func TestCommand(file string) string { return "idemstorm test " + run.Quote(file) }
+func TestCommand(file string) string { return "idemstorm test " + shellescape.Quote(file) }

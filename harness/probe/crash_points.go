@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
@@ -14,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/store/drivers"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -116,7 +117,7 @@ func (t *Test) crash(ctx context.Context, turn Turn, o crashes.Options, reproduc
 		reproduce = cmp.Or(reproduce, TestCommand(t.File)+" --only "+combined.Whole(turn.StageName))
 	}
 	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
-	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
+	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+shellescape.Quote(t.File)+" --crash-points"), reproduce
 	out.Crashes = &result
 	return out, errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
 }

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
@@ -19,7 +21,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/pairs"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/search"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -75,7 +76,7 @@ func (t *Test) pairStages() (stages []Stage) {
 	for i, first := range all {
 		for _, second := range all[i+1:] {
 			pair := []string{first.Name(), second.Name()}
-			flags := fmt.Sprintf(" --requests %s --keys %s", run.Quote(strings.Join(pair, ",")), keys)
+			flags := fmt.Sprintf(" --requests %s --keys %s", shellescape.Quote(strings.Join(pair, ",")), keys)
 			send := func(ctx context.Context, turn Turn) (Outcome, error) {
 				o := t.exploreOptions(turn)
 				o.Together, o.Keys = pair, keys
@@ -147,7 +148,7 @@ func (t *Test) search(ctx context.Context, o rig.Options, flags string, turn Tur
 	}
 
 	result = service.Redact(t.Target, result)
-	result.Command = t.again("idemstorm explore " + run.Quote(t.File) + flags)
+	result.Command = t.again("idemstorm explore " + shellescape.Quote(t.File) + flags)
 	if result.Schedule != nil {
 		result.Reproduce = t.again(replayCommand(dir))
 	}
@@ -176,5 +177,5 @@ func judgeOrders(s *combined.Stage, dir string, a Answers) error {
 }
 
 func replayCommand(dir string) string {
-	return "idemstorm explore --replay " + run.Quote(filepath.Join(dir, reports.ScheduleFile))
+	return "idemstorm explore --replay " + shellescape.Quote(filepath.Join(dir, reports.ScheduleFile))
 }

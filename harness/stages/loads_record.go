@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/engine/measure"
@@ -190,11 +188,11 @@ func (x *loadSearch) round(ctx context.Context, routes []*loadRoute, oneProcess 
 
 // group is the target with the first of some endpoints, and all that can be sent beside it.
 func (x *loadSearch) group(of *loadRoute, endpoints map[string]writtenEndpoint, names []string, oneProcess bool) (target.Target, error) {
-	written, err := yaml.MarshalWithOptions(endpoints, yaml.JSON())
+	written, err := specfile.Line(endpoints, true)
 	if err != nil {
 		return target.Target{}, err
 	}
-	groups, err := target.Groups(x.o.Target, withFields(x.file, "endpoints: "+string(written)), names)
+	groups, err := target.Groups(x.o.Target, withFields(x.file, "endpoints: "+written+"\n"), names)
 	if err != nil {
 		return target.Target{}, err
 	}

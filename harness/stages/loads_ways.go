@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"

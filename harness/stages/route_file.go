@@ -9,12 +9,13 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe"
 	"github.com/idemstorm/idemstorm/harness/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/target/habit"
 	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
@@ -141,7 +142,7 @@ func planFiles(o Options, all, chosen []*route, private string) (files []routeFi
 				name += fmt.Sprint("-", len(files)+1)
 			}
 			folders[name], r.Folder, f.own = true, "routes/"+name, filepath.Join(private, name+".yaml")
-			f.Again = probe.TestCommand(o.File) + " --route " + run.Quote(r.Name)
+			f.Again = probe.TestCommand(o.File) + " --route " + shellescape.Quote(r.Name)
 		}
 		for _, other := range all {
 			if other == r || other.aimed == nil {

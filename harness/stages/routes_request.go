@@ -13,9 +13,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/base/textfile"
 	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -52,8 +53,8 @@ func (w requestWriter) fields(r record.Request, session record.Session) (string,
 	if err != nil || !w.kept.Signer.Active() {
 		return fields, err
 	}
-	signer, err := yaml.MarshalWithOptions(w.kept.Signer, yaml.JSON())
-	return fields + "webhook: " + strings.ReplaceAll(string(signer), "${", "$${"), err
+	signer, err := specfile.Line(w.kept.Signer, true)
+	return fields + "webhook: " + strings.ReplaceAll(signer, "${", "$${") + "\n", err
 }
 
 func (w requestWriter) rewrite(fields string, session record.Session) (string, error) {
@@ -88,9 +89,9 @@ func (w requestWriter) rewrite(fields string, session record.Session) (string, e
 			return err
 		})
 	}
-	request, wrongRequest := yaml.MarshalWithOptions(r, yaml.JSON())
-	steps, wrongSetup := yaml.MarshalWithOptions(setup, yaml.JSON())
-	return fmt.Sprintf("request: %ssetup: %s%s", request, steps, ofAllRoutes.FindString(fields)), errors.Join(err, wrongRequest, wrongSetup)
+	request, wrongRequest := specfile.Line(r, true)
+	steps, wrongSetup := specfile.Line(setup, true)
+	return fmt.Sprintf("request: %s\nsetup: %s\n%s", request, steps, ofAllRoutes.FindString(fields)), errors.Join(err, wrongRequest, wrongSetup)
 }
 
 // renewed has the recorded values that setup requests get anew.

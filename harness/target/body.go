@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/idemstorm/idemstorm/harness/base/textfile"
 )
 
@@ -18,18 +20,13 @@ type Body struct {
 	form *form // nil unless the text was made from a form
 }
 
-// UnmarshalYAML implements yaml.InterfaceUnmarshaler.
-func (b *Body) UnmarshalYAML(unmarshal func(any) error) error {
+// UnmarshalYAML takes a text as the short form.
+func (b *Body) UnmarshalYAML(n *yaml.Node) error {
 	type mapping Body // without this method
-	wrong := unmarshal(&b.Text)
-	if wrong == nil {
-		return nil
+	if n.Kind == yaml.ScalarNode {
+		return n.Decode(&b.Text)
 	}
-	var list []any
-	if unmarshal(&list) == nil {
-		return wrong
-	}
-	return unmarshal((*mapping)(b))
+	return n.Decode((*mapping)(b))
 }
 
 // Example says what a target file may have here.

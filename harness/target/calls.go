@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/idemstorm/idemstorm/harness/provider/callkey"
 	"github.com/idemstorm/idemstorm/harness/provider/sample"
 )
@@ -41,13 +43,13 @@ type CallAnswer struct {
 	Body    string            `yaml:"body"` // {{unique}} is another text in each answer, {{key}} the key of the call, {{id}} that part of its path, {{call.amount}} one of its fields
 }
 
-// UnmarshalYAML implements yaml.InterfaceUnmarshaler.
-func (c *Call) UnmarshalYAML(unmarshal func(any) error) error {
+// UnmarshalYAML takes a text as the short form.
+func (c *Call) UnmarshalYAML(n *yaml.Node) error {
 	type mapping Call // without this method
-	if unmarshal(&c.URL) == nil {
-		return nil
+	if n.Kind == yaml.ScalarNode {
+		return n.Decode(&c.URL)
 	}
-	return unmarshal((*mapping)(c))
+	return n.Decode((*mapping)(c))
 }
 
 // Example says what a target file may have here.

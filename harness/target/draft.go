@@ -2,12 +2,11 @@ package target
 
 import (
 	"embed"
-	"fmt"
 	"io"
 	"strings"
 	texttemplate "text/template"
 
-	"github.com/goccy/go-yaml"
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
 )
 
 // Draft is the content of a new target file, as far as it is known. Other fields get an example and a comment, except sources of evidence.
@@ -58,13 +57,8 @@ func (d Draft) Write(w io.Writer) error {
 
 // yamlText writes a value as YAML on one line.
 func yamlText(v any) (string, error) {
-	data, err := yaml.MarshalWithOptions(v, yaml.Flow(true), yaml.UseSingleQuote(true))
-	if err != nil {
-		return "", fmt.Errorf("write %v: %w", v, err)
-	}
-	text := strings.TrimSpace(string(data))
-	if s, ok := v.(string); ok && (strings.Contains(text, "\n") || strings.ContainsAny(s, "{}")) {
+	if s, ok := v.(string); ok && strings.ContainsAny(s, "\n{}") {
 		return "'" + strings.ReplaceAll(strings.ReplaceAll(s, "\n", " "), "'", "''") + "'", nil
 	}
-	return text, nil
+	return specfile.Line(v, false)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
 	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
@@ -123,8 +124,6 @@ func (x *fileSecrets) hideInScalar(n *yaml.Node, parent, field string) error {
 	return nil
 }
 
-var plainInShell = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
 // hideInCommand makes a line for a shell of a command with a secret, since only a shell reads variables there.
 func (x *fileSecrets) hideInCommand(n *yaml.Node) error {
 	var read struct {
@@ -143,8 +142,8 @@ func (x *fileSecrets) hideInCommand(n *yaml.Node) error {
 		for i, part := range parts {
 			if i%2 == 1 {
 				parts[i] = `"${` + part + `}"`
-			} else if !plainInShell.MatchString(part) && (part != "" || word == "") {
-				parts[i] = "'" + strings.ReplaceAll(part, "'", `'\''`) + "'"
+			} else if part != "" || word == "" {
+				parts[i] = shellescape.Quote(part)
 			}
 		}
 		words = append(words, strings.Join(parts, ""))

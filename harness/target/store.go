@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/idemstorm/idemstorm/harness/base/loopback"
 )
 
@@ -25,13 +27,13 @@ type Store struct {
 	ReplicaOf string `yaml:"replica_of"` // at an address of redis: the address of the server whose keys the service reads there
 }
 
-// UnmarshalYAML implements yaml.InterfaceUnmarshaler.
-func (s *Store) UnmarshalYAML(unmarshal func(any) error) error {
+// UnmarshalYAML takes a text as the short form.
+func (s *Store) UnmarshalYAML(n *yaml.Node) error {
 	type mapping Store // without this method
-	if unmarshal(&s.Kind) == nil {
-		return nil
+	if n.Kind == yaml.ScalarNode {
+		return n.Decode(&s.Kind)
 	}
-	return unmarshal((*mapping)(s))
+	return n.Decode((*mapping)(s))
 }
 
 // Example says what a target file may have here.

@@ -11,10 +11,11 @@ import (
 	"strconv"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/crashes"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -207,7 +208,7 @@ func (l List) Trials(names []string, runs int, seed uint64) (out []Trial, err er
 func (s Service) command(words ...string) string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(s.Env)) {
-		out = append(out, name+"="+run.Quote(s.Env[name]))
+		out = append(out, name+"="+shellescape.Quote(s.Env[name]))
 	}
-	return strings.Join(append(append(append(out, "idemstorm"), words...), "--target", run.Quote(s.given)), " ")
+	return strings.Join(append(append(append(out, "idemstorm"), words...), "--target", shellescape.Quote(s.given)), " ")
 }

@@ -52,9 +52,9 @@ services:
 	}
 	node := filepath.Join(filepath.Dir(file), "node.yaml")
 	for i, want := range map[int]string{
-		0: `BUG='it'\''s late' idemstorm run race --seed 7 --target ` + node,
-		3: `BUG='it'\''s late' idemstorm explore --crash-points --fault kill-server --target ` + node,
-		5: `BUG='it'\''s late' idemstorm run race --seed 8 --target ` + node,
+		0: `BUG='it'"'"'s late' idemstorm run race --seed 7 --target ` + node,
+		3: `BUG='it'"'"'s late' idemstorm explore --crash-points --fault kill-server --target ` + node,
+		5: `BUG='it'"'"'s late' idemstorm run race --seed 8 --target ` + node,
 	} {
 		if all[i].Again != want {
 			t.Errorf("trial %d is repeated by\n%s, want\n%s", i, all[i].Again, want)

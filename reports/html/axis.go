@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
@@ -19,7 +21,7 @@ type tick struct {
 // glyphWidth is the width of one character of the drawings' monospaced 12 px type.
 const glyphWidth = 7.3
 
-func TextWidth(s string) float64 { return glyphWidth * float64(len([]rune(s))) }
+func TextWidth(s string) float64 { return glyphWidth * float64(ansi.StringWidth(s)) }
 
 // Interval is a closed stretch of time, in nanoseconds.
 type Interval struct{ From, Until int64 }

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/wording"
@@ -280,7 +282,7 @@ func (p *scheduleLayout) statements(v model.StepView) (out []boxLine, inline boo
 		if inline {
 			l.Right = wording.Cut(own.Tags[i], p.textWidth()/2)
 		}
-		text := wording.Cut(s, p.textWidth()-len([]rune(l.Right))-1)
+		text := wording.Cut(s, p.textWidth()-ansi.StringWidth(l.Right)-1)
 		l.Head = wording.HeadOf(text)
 		l.Text = text[len(l.Head):]
 		out = append(out, l)

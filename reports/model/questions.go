@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
@@ -102,7 +104,7 @@ func (v Test) NextStep() *nextStep {
 		return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return f.Recommended && f.Declares() })
 	}
 	needsChoice := anyQuestion(func(q combined.Question) bool { return len(q.Fixes) > 0 && !Recommends(q) })
-	test, accept := "idemstorm test "+wording.ShellWord(v.Target), "idemstorm check --accept "+wording.ShellWord(v.dir)
+	test, accept := "idemstorm test "+shellescape.Quote(v.Target), "idemstorm check --accept "+shellescape.Quote(v.dir)
 	switch {
 	case v.Rejudged && anyQuestion(Recommends) && !anyQuestion(decidable):
 		return &nextStep{"With the recommended lines in the target file, test again", test}
@@ -111,7 +113,7 @@ func (v Test) NextStep() *nextStep {
 	case anyQuestion(Recommends):
 		return &nextStep{"To accept the recommended lines", accept}
 	case needsChoice && len(v.NotRun) == 0 && !anyQuestion(mayNeedNewTest):
-		return &nextStep{"After you have answered in the target file", "idemstorm check " + wording.ShellWord(v.dir)}
+		return &nextStep{"After you have answered in the target file", "idemstorm check " + shellescape.Quote(v.dir)}
 	case needsChoice:
 		return &nextStep{"After you have answered in the target file", test}
 	case len(v.Pending) > 0:

@@ -5,7 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
@@ -86,7 +87,7 @@ func (r *rowPair) FirstLines(width int) (out []string) {
 	shown := r.Lines[:min(len(r.Lines), terminalLines)]
 	names, first := 0, 0
 	for _, line := range shown {
-		names, first = max(names, utf8.RuneCountInString(line[0])), max(first, utf8.RuneCountInString(line[1]))
+		names, first = max(names, ansi.StringWidth(line[0])), max(first, ansi.StringWidth(line[1]))
 	}
 	names = min(names, 24)
 	room := max((width-names)/(len(shown[0])-1)-3, 8)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/vbauerster/mpb/v8"
 )
 
@@ -35,10 +36,7 @@ const (
 	longestQuote   = 160         // characters of a program's output
 )
 
-var (
-	style   = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
-	figures = regexp.MustCompile(`\d+`)
-)
+var figures = regexp.MustCompile(`\d+`)
 
 // Begin follows a wait until end is called.
 func (w *Waits) Begin(name string, lastLine func() string) (end func()) {
@@ -64,7 +62,7 @@ func (w *Waits) Begin(name string, lastLine func() string) (end func()) {
 
 // quote is a line of output as a terminal would show it in the end, without its styles.
 func (w *Waits) quote(line string) string {
-	line = strings.TrimSpace(style.ReplaceAllString(line, ""))
+	line = strings.TrimSpace(ansi.Strip(line))
 	shown := []rune(w.Clean(line[strings.LastIndexByte(line, '\r')+1:])) // before a secret is cut in two
 	if len(shown) > longestQuote {
 		return string(shown[:longestQuote]) + "…"

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -30,9 +32,9 @@ func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
 		details = model.KeysAndAttempts(run) + ", gated " + model.GateValue(*g)
 	}
 	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, model.ExitWord(exit, run.Verdict))
-	room := max(p.Width-len([]rune(head)), 8)
+	room := max(p.Width-ansi.StringWidth(head), 8)
 	if n := model.NewFailureTable(run).ErrorCount; n > 0 {
-		if more := details + ", " + wording.Plural(n, "error", "errors"); len([]rune(more)) <= room {
+		if more := details + ", " + wording.Plural(n, "error", "errors"); ansi.StringWidth(more) <= room {
 			details = more
 		}
 	}

@@ -3,7 +3,8 @@ package terminal
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/wording"
@@ -45,7 +46,7 @@ func (p *Printer) styleText(st style, s string) string {
 
 // paragraph wraps text behind a label; the lines after the first are indented by the label's width.
 func (p *Printer) paragraph(st style, label, text string) {
-	indent := strings.Repeat(" ", utf8.RuneCountInString(label))
+	indent := strings.Repeat(" ", ansi.StringWidth(label))
 	for i, l := range wording.Wrap(text, p.Width-len(indent)) {
 		if i > 0 {
 			label = indent
@@ -57,7 +58,7 @@ func (p *Printer) paragraph(st style, label, text string) {
 // Command shows a command line so that what is copied still runs: it is broken only at spaces outside quotes, by a
 // backslash.
 func (p *Printer) Command(label, text string) {
-	indent := strings.Repeat(" ", utf8.RuneCountInString(label))
+	indent := strings.Repeat(" ", ansi.StringWidth(label))
 	for _, l := range wording.WrapCommand(text, p.Width-len(indent)) {
 		p.Line(label + p.styleText(bold, l))
 		label = indent + "  "
@@ -125,13 +126,13 @@ func (p *Printer) table(indent int, columns []model.Column, rows [][]string, sty
 	}
 }
 
-// row pads by runes before it paints.
+// row pads before it paints.
 func (p *Printer) row(indent int, columns []model.Column, widths []int, cells []string, first style) {
 	var b strings.Builder
 	b.WriteString(strings.Repeat(" ", indent))
 	for i, c := range cells {
 		c = wording.CutMiddle(c, widths[i])
-		pad := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(c))
+		pad := strings.Repeat(" ", max(0, widths[i]-ansi.StringWidth(c)))
 		if i == 0 || first == faint {
 			c = p.styleText(first, c)
 		}
@@ -150,9 +151,9 @@ func (p *Printer) row(indent int, columns []model.Column, widths []int, cells []
 func columnWidths(columns []model.Column, rows [][]string) []int {
 	widths := make([]int, len(columns))
 	for i, c := range columns {
-		widths[i] = utf8.RuneCountInString(c.Head)
+		widths[i] = ansi.StringWidth(c.Head)
 		for _, r := range rows {
-			widths[i] = max(widths[i], utf8.RuneCountInString(r[i]))
+			widths[i] = max(widths[i], ansi.StringWidth(r[i]))
 		}
 	}
 	return widths

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -77,7 +78,7 @@ func (p *Printer) question(q combined.Question, changes ...string) {
 // fix writes a line for the target file, with its condition as a comment. The line is never broken, so it can be copied.
 func (p *Printer) fix(label string, f result.Fix) {
 	line, comment := labelled(label)+p.styleText(bold, f.Line()), "# if "+f.If
-	if labelWidth+utf8.RuneCountInString(f.Line()+"  "+comment) <= p.Width {
+	if labelWidth+ansi.StringWidth(f.Line()+"  "+comment) <= p.Width {
 		p.Line(line + "  " + comment)
 		return
 	}
@@ -88,7 +89,7 @@ func (p *Printer) fix(label string, f result.Fix) {
 // answer says when to write a line. A long line stands below its condition, and is not broken either.
 func (p *Printer) answer(f result.Fix) {
 	const indent = "  "
-	if utf8.RuneCountInString(indent+f.String()) <= p.Width {
+	if ansi.StringWidth(indent+f.String()) <= p.Width {
 		p.Line(indent + f.String())
 		return
 	}

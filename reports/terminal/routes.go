@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -133,7 +134,7 @@ func tried(l model.Route) string {
 // titleWidth is that of the first column in the table of routes.
 func (p *Printer) titleWidth(routes []combined.Route) (widest int) {
 	for _, r := range routes {
-		widest = max(widest, utf8.RuneCountInString(r.Title))
+		widest = max(widest, ansi.StringWidth(r.Title))
 	}
 	return min(widest, p.Width/2)
 }
@@ -163,7 +164,7 @@ func printLines(v model.Routes, p *Printer) {
 		}
 		head := fmt.Sprintf("%s %-*s  ", l.Glyph(), widest, l.Title)
 		indent := strings.Repeat(" ", widest+4)
-		if utf8.RuneCountInString(head) > len(indent) {
+		if ansi.StringWidth(head) > len(indent) {
 			p.Line(p.styleText(style, strings.TrimSpace(head)))
 			head = indent
 		}

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/reports/model"
@@ -49,7 +52,7 @@ func costOf(row model.StageRow) string {
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
 func WriteRejudged(w io.Writer, t Terminal, c combined.Result, dir string, notes []string) error {
-	p, last := NewPrinter(t), "To write the reports again: idemstorm report "+wording.ShellWord(dir)
+	p, last := NewPrinter(t), "To write the reports again: idemstorm report "+shellescape.Quote(dir)
 	for _, note := range model.EscapeResult(notes) {
 		p.paragraph(plain, "", note)
 	}
@@ -357,8 +360,8 @@ func (p *Printer) code(f model.Finding) {
 	room, widest, longestText := max(p.Width-labelWidth, 8), 0, 0
 	for _, place := range f.Places {
 		head := wording.CutMiddle(place.WithStep(), room)
-		heads, widest = append(heads, head), max(widest, len([]rune(head)))
-		longestText = max(longestText, len([]rune(place.Text)))
+		heads, widest = append(heads, head), max(widest, ansi.StringWidth(head))
+		longestText = max(longestText, ansi.StringWidth(place.Text))
 	}
 	for i, place := range f.Places {
 		if place.Text == "" || widest+2+longestText <= room {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 )
 
@@ -136,11 +138,10 @@ func HeadOf(short string) string {
 	return head
 }
 
-// Cut shortens a text to n runes; the last one is then an ellipsis.
+// Cut shortens a text to n columns; the last one is then an ellipsis.
 func Cut(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n {
+	if ansi.StringWidth(s) <= n {
 		return s
 	}
-	return strings.TrimRight(string(r[:max(n-1, 0)]), " ,(") + "…"
+	return strings.TrimRight(ansi.Truncate(s, max(n-1, 0), ""), " ,(") + "…"
 }

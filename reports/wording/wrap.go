@@ -2,16 +2,9 @@ package wording
 
 import (
 	"strings"
-	"unicode/utf8"
-)
 
-// ShellWord quotes a word that a shell would change.
-func ShellWord(s string) string {
-	if s != "" && !strings.ContainsAny(s, " \t\n'\"$`\\&|;<>()*?[]{}#~!") {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+	"github.com/charmbracelet/x/ansi"
+)
 
 func WrapCommand(text string, width int) []string {
 	lines := pack(ShellWords(text), width-2)
@@ -21,17 +14,12 @@ func WrapCommand(text string, width int) []string {
 	return lines
 }
 
-// Wrap breaks text at spaces into lines of at most width runes; a longer word is broken within.
+// Wrap breaks text at spaces into lines of at most width columns; a longer word is broken within.
 func Wrap(text string, width int) []string {
 	width = max(width, 8)
 	var words []string
 	for _, w := range strings.Fields(text) {
-		for utf8.RuneCountInString(w) > width {
-			r := []rune(w)
-			words = append(words, string(r[:width]))
-			w = string(r[width:])
-		}
-		words = append(words, w)
+		words = append(words, strings.Split(ansi.Hardwrap(w, width, false), "\n")...)
 	}
 	return pack(words, width)
 }
@@ -44,7 +32,7 @@ func pack(words []string, width int) []string {
 		switch {
 		case *last == "":
 			*last = w
-		case utf8.RuneCountInString(*last)+1+utf8.RuneCountInString(w) <= width:
+		case ansi.StringWidth(*last)+1+ansi.StringWidth(w) <= width:
 			*last += " " + w
 		default:
 			lines = append(lines, w)
@@ -87,8 +75,7 @@ func WrapLines(text string, width, lines int) []string {
 	out := Wrap(text, width)
 	if len(out) > lines {
 		out = out[:lines]
-		last := []rune(out[lines-1])
-		out[lines-1] = string(last[:min(len(last), width-2)]) + " …"
+		out[lines-1] = ansi.Truncate(out[lines-1], width-2, "") + " …"
 	}
 	return out
 }

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/google/renameio/v2"
+
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/target/idempotency"
@@ -116,11 +118,7 @@ func Serve(ctx context.Context, stderr io.Writer, f ServeOptions, cfg orderserve
 	}
 	addr := ln.Addr().String()
 	if f.AddrFile != "" {
-		// Rename the file, so that a reader never sees half an address.
-		if err = os.WriteFile(f.AddrFile+".new", []byte(addr), 0o644); err == nil {
-			err = os.Rename(f.AddrFile+".new", f.AddrFile)
-		}
-		if err != nil {
+		if err := renameio.WriteFile(f.AddrFile, []byte(addr), 0o644); err != nil { // a reader never sees half an address
 			return exitcode.With(verdict.ExitUnreachable, fmt.Errorf("write address: %w", err))
 		}
 	}

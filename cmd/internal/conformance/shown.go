@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -157,15 +158,15 @@ func (s *service) commands(p *scenarioRun, ids []int64) (lines []string) {
 	together, shown := false, ids[:min(len(ids), mostShown)]
 	for _, id := range shown {
 		o := p.ops[id-1]
-		command := "curl -i -X " + o.Method + " " + run.Quote(base+o.Path)
+		command := "curl -i -X " + o.Method + " " + shellescape.Quote(base+o.Path)
 		if !s.target.Running() {
-			command = "curl -i -X " + o.Method + ` "$URL"` + run.Quote(o.Path)
+			command = "curl -i -X " + o.Method + ` "$URL"` + shellescape.Quote(o.Path)
 		}
 		e, _ := s.target.Endpoint(o.Route)
 		headers := e.RequestHeaders(s.userHeaders(o.User))
 		for _, name := range slices.Sorted(maps.Keys(headers)) {
 			if name == "Content-Type" {
-				command += " -H " + run.Quote(name+": "+headers.Get(name))
+				command += " -H " + shellescape.Quote(name+": "+headers.Get(name))
 			} else {
 				variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 				if o.User != p.ops[shown[0]-1].User {
@@ -189,7 +190,7 @@ func (s *service) commands(p *scenarioRun, ids []int64) (lines []string) {
 			command += fmt.Sprintf(` -H "%s: %s"`, s.target.Key.Header, strings.ReplaceAll(strings.ReplaceAll(sent, `"`, `\"`), key, "$"+keys[key]))
 		}
 		if len(o.Body) > 0 {
-			command += " -d " + run.Quote(string(o.Body))
+			command += " -d " + shellescape.Quote(string(o.Body))
 		}
 		if o.Group != 0 {
 			command, together = command+" &", true

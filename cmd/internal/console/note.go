@@ -6,8 +6,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
 	"golang.org/x/term"
 
 	"github.com/idemstorm/idemstorm/reports/terminal"
@@ -36,7 +36,7 @@ func wrapNote(text string, width int) string {
 		}
 		line, indent := words[0], strings.Repeat(" ", max(1, len(rowLabel.FindString(prose))-1))
 		for _, word := range words[1:] {
-			if utf8.RuneCountInString(line+" "+word) > width {
+			if ansi.StringWidth(line+" "+word) > width {
 				lines = append(lines, line)
 				line = indent
 			}

@@ -14,11 +14,12 @@ import (
 	"strconv"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/unnamed"
 )
@@ -155,7 +156,7 @@ func (f *Options) SaveTarget(ctx context.Context, w io.Writer, command []string,
 	if file.Warning != "" {
 		console.WriteNote(w, os.Stdout, fmt.Sprintf("Warning about %s: %s.", f.Save, file.Warning))
 	}
-	next := "idemstorm test " + run.Quote(f.Save)
+	next := "idemstorm test " + shellescape.Quote(f.Save)
 	if len(file.Variables) > 0 {
 		next += ", with " + strings.Join(slices.Sorted(maps.Keys(file.Variables)), ", ") + " set"
 	}

@@ -8,13 +8,13 @@ import (
 	"os"
 	"runtime/debug"
 
+	"al.essio.dev/pkg/shellescape"
 	"golang.org/x/term"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/interrupt"
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -64,6 +64,6 @@ func Init(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer, f Init
 	if err := atomicfile.Write(f.Out, write); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(stdout, "Created %s. Complete it, then run: idemstorm target check %s\n", f.Out, run.Quote(f.Out))
+	_, err = fmt.Fprintf(stdout, "Created %s. Complete it, then run: idemstorm target check %s\n", f.Out, shellescape.Quote(f.Out))
 	return err
 }

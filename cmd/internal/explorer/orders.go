@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
@@ -16,7 +18,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration/rig"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/harness/workers/queue"
 	"github.com/idemstorm/idemstorm/reports"
@@ -97,7 +98,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	var saved error
 	if f.Out != "" {
 		if result.Schedule != nil {
-			result.Reproduce = "idemstorm explore --replay " + run.Quote(filepath.Join(f.Out, reports.ScheduleFile))
+			result.Reproduce = "idemstorm explore --replay " + shellescape.Quote(filepath.Join(f.Out, reports.ScheduleFile))
 		}
 		saved = reports.SaveExploration(f.Out, result)
 	}

@@ -8,11 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/harness/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/probe/exploration"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/model"
 	"github.com/idemstorm/idemstorm/reports/terminal"
@@ -32,12 +33,12 @@ func explorePairs(ctx context.Context, w io.Writer, x *exploration.Exploration, 
 	for i := range pairs.Pairs {
 		p := &pairs.Pairs[i]
 		p.Result.Terms = f.terms()
-		p.Result.Command = strings.Replace(f.Command, "--all-pairs", "--requests "+run.Quote(strings.Join(p.Endpoints, ",")), 1)
+		p.Result.Command = strings.Replace(f.Command, "--all-pairs", "--requests "+shellescape.Quote(strings.Join(p.Endpoints, ",")), 1)
 		if f.Out != "" {
 			p.Dir = strings.Join(p.Endpoints, "+")
 			dir := filepath.Join(f.Out, p.Dir)
 			if p.Result.Schedule != nil {
-				p.Result.Reproduce = "idemstorm explore --replay " + run.Quote(filepath.Join(dir, reports.ScheduleFile))
+				p.Result.Reproduce = "idemstorm explore --replay " + shellescape.Quote(filepath.Join(dir, reports.ScheduleFile))
 			}
 			err = errors.Join(err, reports.SaveExploration(dir, p.Result))
 		}

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
 	"golang.org/x/term"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
@@ -19,7 +20,6 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/rejudge"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/terminal"
 )
@@ -70,7 +70,7 @@ func (p Prompt) AcceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 			return code, err
 		}
 		if slices.ContainsFunc(written, func(f result.Fix) bool { return !f.Declares() }) {
-			_, err = fmt.Fprintln(p.out, "These answers need a new test: idemstorm test "+run.Quote(p.file))
+			_, err = fmt.Fprintln(p.out, "These answers need a new test: idemstorm test "+shellescape.Quote(p.file))
 			return code, err
 		}
 	}

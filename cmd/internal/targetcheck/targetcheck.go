@@ -11,13 +11,14 @@ import (
 	"os"
 	"slices"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
 	"github.com/idemstorm/idemstorm/cmd/internal/exitcode"
 	"github.com/idemstorm/idemstorm/cmd/internal/targetfile"
 	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
-	"github.com/idemstorm/idemstorm/harness/probe/run"
 )
 
 // Options are the flags of `target check`.
@@ -64,7 +65,7 @@ func Run(ctx context.Context, w io.Writer, f Options) (err error) {
 			return err
 		}
 		if !f.Write {
-			fmt.Fprintf(w, "The target file lacks a store. To add it and go on: idemstorm target check %s --write\n", run.Quote(f.File))
+			fmt.Fprintf(w, "The target file lacks a store. To add it and go on: idemstorm target check %s --write\n", shellescape.Quote(f.File))
 			return exitcode.With(verdict.ExitInconclusive, exitcode.ErrShown)
 		}
 		if err := f.SaveStores(w); err != nil {
@@ -94,16 +95,16 @@ func Run(ctx context.Context, w io.Writer, f Options) (err error) {
 		return exitcode.With(verdict.ExitInconclusive, cmp.Or(folder.Keep(), exitcode.ErrShown))
 	}
 	if len(proposals) > 0 && !f.Write {
-		fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", run.Quote(f.File))
+		fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", shellescape.Quote(f.File))
 	} else if len(proposals) > 0 {
 		if err := preflight.DeclareProposals(f.File, proposals); err != nil {
 			return exitcode.With(verdict.ExitUsage, errors.Join(err, folder.Remove()))
 		}
 		fmt.Fprintf(w, "Added the proposed lines to %s. They decide verdicts, so check that they are true.\n", f.File)
 	}
-	next := "idemstorm test " + run.Quote(f.Target.PathArgument())
+	next := "idemstorm test " + shellescape.Quote(f.Target.PathArgument())
 	if len(f.Target.LoadHosts()) > 0 {
-		next = "idemstorm run " + run.Quote(f.Target.PathArgument())
+		next = "idemstorm run " + shellescape.Quote(f.Target.PathArgument())
 	}
 	works := "The target file works."
 	if broken {

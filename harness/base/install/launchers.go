@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"al.essio.dev/pkg/shellescape"
 )
 
 // writeLaunchers fills part/bin with a script for each program in part/root, which starts it with the unpacked
@@ -23,9 +25,9 @@ func writeLaunchers(s Server, part, home string) error {
 	for _, u := range s.Unpacked {
 		for _, program := range glob(unpacked, u.Pattern) {
 			script := fmt.Sprintf("#!/bin/sh\nexport LD_LIBRARY_PATH=%s\nexec %s \"$@\"",
-				quote(strings.Join(libraries, ":")), quote(filepath.Join(root, program)))
+				shellescape.Quote(strings.Join(libraries, ":")), shellescape.Quote(filepath.Join(root, program)))
 			if u.PrefixFlag != "" {
-				script += " " + quote(u.PrefixFlag+"="+filepath.Join(root, "usr"))
+				script += " " + shellescape.Quote(u.PrefixFlag+"="+filepath.Join(root, "usr"))
 			}
 			if err := os.WriteFile(filepath.Join(part, "bin", filepath.Base(program)), []byte(script+"\n"), 0o755); err != nil {
 				return err
@@ -60,5 +62,3 @@ func glob(dir, pattern string) []string {
 	found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are valid
 	return found
 }
-
-func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 )
 
@@ -57,9 +59,6 @@ const longestTail = 64 << 10
 
 // longestTrace is the number of lines that may stand after an error.
 const longestTrace = 200
-
-// colour matches the codes with which a log colours its text, or clears the screen.
-var colour = regexp.MustCompile(`\x1b\[[\d;]*[mJHK]`)
 
 // errorLine begins or ends the report of a crash, in most languages. Ruby writes the kind of the error last, in parentheses. Node.js also names an event 'error'.
 var errorLine = regexp.MustCompile(`(?i)(^|[^'"\w])(panic|fatal|\w*error|\w*exception)\b.*:|: .*\([\w:]*(error|exception)\)$`)
@@ -115,7 +114,7 @@ func LastLines(path string, n int) ([]string, error) {
 
 // Tail is LastLines of a text. Errors and reports quote these lines, so they lack the credentials of the service.
 func Tail(text string, n int) []string {
-	lines := slices.DeleteFunc(strings.Split(redact.Output(colour.ReplaceAllString(text, "")), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
+	lines := slices.DeleteFunc(strings.Split(redact.Output(ansi.Strip(text)), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
 	from := max(0, len(lines)-n)
 	if n > 1 && !slices.ContainsFunc(lines[from:], reportsError) {
 		for i := from - 1; i >= max(0, len(lines)-longestTrace); i-- {

@@ -1,16 +1,19 @@
 package specfile
 
 import (
+	"encoding"
+	"errors"
 	"reflect"
 	"regexp"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v4"
 )
 
-// fitter rewrites a resolved tree, so that the library decodes each value as its author meant it.
+// fitter rewrites a resolved tree, so that the library decodes each value as its author meant it. It refuses a value
+// that does not fit its field.
 type fitter struct {
+	strict bool                                     // an unknown field is an error
 	expand func(field, text string) (string, error) // may be nil
 }
 
@@ -20,49 +23,62 @@ var (
 )
 
 // fit fits a node to a type. field is the name of the closest struct field, which decides about short forms.
-func (f fitter) fit(n ast.Node, t reflect.Type, field string) (_ ast.Node, err error) {
+func (f fitter) fit(n *yaml.Node, t reflect.Type, path, field string) (_ *yaml.Node, err error) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+	isScalar := n.Kind == yaml.ScalarNode
 	switch {
+	case isNull(n) && t.Kind() == reflect.String && strings.HasSuffix(path, "]"): // the library would drop the item
+		return textNode(n, ""), nil
+	case isNull(n):
+		return n, nil
 	case t == textsType && (field == "command" || field == "commands"):
 		f.expand = nil // ${PORT} is for the command's shell
-		if isScalar(n) {
-			n = listNode(n, commandWords(textOf(n))...)
+		if isScalar {
+			n = listNode(n, commandWords(n.Value)...)
 		}
-	case t == textsType && (field == "url" || field == "data") && isScalar(n):
-		n = listNode(n, textOf(n))
-	case isBody(t, field) && n.Type() != ast.NullType && !namesFile(n):
-		if n, err = f.fit(n, anyType, ""); err != nil {
+	case t == textsType && (field == "url" || field == "data") && isScalar:
+		n = listNode(n, n.Value)
+	case isBody(t, field) && !(t.Kind() == reflect.Struct && namesFile(n)):
+		if n, err = f.fit(n, anyType, path, ""); err != nil {
 			return nil, err
 		}
 		return textNode(n, bodyText(n)), nil
 	}
-	switch n := n.(type) {
-	case *ast.MappingNode:
-		for _, entry := range n.Values {
-			inner, name := elementOf(t), field
-			if t.Kind() == reflect.Struct {
-				name = textOf(entry.Key)
-				if inner = typeAt(t, name); inner == nil {
-					continue // the library reports it
-				}
-			}
-			if entry.Value, err = f.fit(entry.Value, inner, name); err != nil {
-				return nil, err
-			}
+	switch kind := t.Kind(); {
+	case n.Kind == yaml.ScalarNode:
+		return f.scalar(n, t, path)
+	case n.Kind == yaml.MappingNode && (kind == reflect.Struct || kind == reflect.Map || kind == reflect.Interface):
+		return n, f.fitEntries(n, t, path, field)
+	case n.Kind == yaml.MappingNode || kind != reflect.Slice && kind != reflect.Interface:
+		return nil, wrongKind(n, t, path)
+	}
+	for i, item := range n.Content {
+		if n.Content[i], err = f.fit(item, elementOf(t), itemPath(path, i), field); err != nil {
+			return nil, err
 		}
-	case *ast.SequenceNode:
-		for i, item := range n.Values {
-			if n.Values[i], err = f.fit(item, elementOf(t), field); err != nil {
-				return nil, err
-			}
-		}
-	case *ast.NullNode:
-	default:
-		return f.scalar(n, t)
 	}
 	return n, nil
+}
+
+func (f fitter) fitEntries(n *yaml.Node, t reflect.Type, path, field string) (err error) {
+	for i := 0; i < len(n.Content); i += 2 {
+		key, inner := n.Content[i], elementOf(t)
+		if t.Kind() == reflect.Struct {
+			field, inner = key.Value, typeOfField(t, key.Value)
+		}
+		if inner == nil && f.strict {
+			return unknownField(key, t, path)
+		}
+		if inner == nil {
+			continue
+		}
+		if n.Content[i+1], err = f.fit(n.Content[i+1], inner, fieldPath(path, key.Value), field); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func elementOf(t reflect.Type) reflect.Type {
@@ -77,38 +93,31 @@ var (
 	notWhole     = regexp.MustCompile(`^[-+]?\d*\.(\d*[1-9]\d*|000)$`) // 1.000 is a thousand in many countries
 )
 
-func (f fitter) scalar(n ast.Node, t reflect.Type) (_ ast.Node, err error) {
-	text := textOf(n)
+func (f fitter) scalar(n *yaml.Node, t reflect.Type, path string) (_ *yaml.Node, err error) {
+	text := n.Value
 	if f.expand != nil {
-		if text, err = f.expand(n.GetPath(), text); err != nil {
-			return nil, errorAt(n.GetToken(), "%s: %v", n.GetPath(), err)
+		if text, err = f.expand(path, text); err != nil {
+			return nil, errorAt(n, "%s: %v", path, err)
 		}
 	}
-	switch t.Kind() {
-	case reflect.String:
+	value := reflect.New(t)
+	if own, is := value.Interface().(encoding.TextUnmarshaler); is {
+		if err := own.UnmarshalText([]byte(text)); err != nil {
+			return nil, errorAt(n, "%s: %v", path, err)
+		}
 		return textNode(n, text), nil
-	case reflect.Int, reflect.Int64, reflect.Uint64, reflect.Float64, reflect.Bool:
-		if t.PkgPath() == "" && strings.Contains(t.Name(), "int") && notWhole.MatchString(text) {
-			return nil, errorAt(n.GetToken(), "%s: %s has a decimal point; write a whole number", n.GetPath(), text)
-		}
-		if text = leadingZeros.ReplaceAllString(text, "$1"); text != textOf(n) {
-			typed := scalar(token.New(text, text, n.GetToken().Position))
-			typed.SetPath(n.GetPath())
-			return typed, nil
-		}
 	}
-	if text != textOf(n) {
-		return textNode(n, text), nil
+	isNumber := value.Elem().CanInt() || value.Elem().CanUint() || value.Elem().CanFloat()
+	switch {
+	case t.PkgPath() == "" && strings.Contains(t.Name(), "int") && notWhole.MatchString(text):
+		return nil, errorAt(n, "%s: %s has a decimal point; write a whole number", path, text)
+	case isNumber || t.Kind() == reflect.Bool: // also in quotes, which a variable may need
+		n = &yaml.Node{Kind: yaml.ScalarNode, Value: leadingZeros.ReplaceAllString(text, "$1"), Line: n.Line, Column: n.Column}
+	case t != anyType || text != n.Value:
+		n = textNode(n, text)
+	}
+	if _, misfits := errors.AsType[*yaml.LoadErrors](n.Decode(value.Interface())); misfits {
+		return nil, wrongKind(n, t, path)
 	}
 	return n, nil
-}
-
-// listNode is a list of texts in the place of a node.
-func listNode(at ast.Node, texts ...string) ast.Node {
-	list := ast.Sequence(at.GetToken(), true)
-	list.SetPath(at.GetPath())
-	for _, text := range texts {
-		list.Values = append(list.Values, textNode(at, text))
-	}
-	return list
 }

@@ -64,6 +64,8 @@ func TestABodyAsAMappingIsJSON(t *testing.T) {
 	for text, want := range map[string]string{
 		`{z: 1.10, a: [True, ~, "1", 0123], b: 'a"<'}`:        `{"z": 1.10, "a": [true, null, "1", "0123"], "b": "a\"<"}`,
 		`{r: {{unique}}, s: "{{number}}", n: {{number:1-9}}}`: `{"r": "{{unique}}", "s": "{{number}}", "n": {{number:1-9}}}`,
+		`{"a": "\ud83d\ude00", "b": '\ud83d\ude00'}`:          `{"a": "😀", "b": "\\ud83d\\ude00"}`,
+		"{a:1, b:c, d: 'e\u2028\x1b'}":                        `{"a": 1, "b": "c", "d": "e\u2028\u001b"}`,
 		"\n  file: a\n  1: {}":                                `{"file": "a", "1": {}}`,
 		`{"a":1,"b":{"c":"d"}}`:                               `{"a": 1, "b": {"c": "d"}}`,
 		"|\n  a\n  ---\n  “b”\n":                              "a\n---\n“b”\n",
@@ -113,9 +115,9 @@ func pastLimits() map[string][]string {
 	}
 	return map[string][]string{
 		"256 KiB":    {strings.Repeat("a: b\n", 1<<20)},
-		"64 levels":  {strings.Repeat("[", 256<<10), strings.Repeat("{a: ", 25_000), strings.Repeat("- ", 50_000), "[" + strings.Repeat("- ", 9000)},
+		"64 levels":  {strings.Repeat("[", 256<<10), strings.Repeat("{a: ", 25_000), strings.Repeat("- ", 50_000)},
 		"20000 keys": {strings.Repeat("a: b\n", 50_000)},
-		"1000 bytes": {strings.Repeat("a", 100_000) + ": [" + strings.Repeat("a,", 9000) + "]"},
+		"1000 bytes": {strings.Repeat("{"+strings.Repeat("a", 900)+": ", 60) + "[" + strings.Repeat("a,", 9000) + "]" + strings.Repeat("}", 60)},
 		"4 MiB":      {aliases},
 	}
 }

@@ -1,182 +1,182 @@
 package specfile
 
 import (
-	"encoding/base64"
 	"fmt"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v4"
 )
 
-// resolveDocument copies a document into a tree of mappings, lists and scalars alone. Keys are texts, and the path of a
-// node is its field, such as url[0]. Top-level fields that begin with x- only hold anchors, and are left out.
-func resolveDocument(body ast.Node) (ast.Node, error) {
-	r := resolver{anchors: map[string]ast.Node{}}
-	root, err := r.resolve(body, "", 0)
-	if m, is := root.(*ast.MappingNode); is {
-		m.Values = slices.DeleteFunc(m.Values, func(e *ast.MappingValueNode) bool { return strings.HasPrefix(textOf(e.Key), "x-") })
-	}
-	return root, err
-}
+// The limits that idemstorm help files states.
+const (
+	maxValues = 20_000 // keys and values of one list or mapping
+	maxDepth  = 64
+	maxPath   = 1000 // bytes of all keys above a value
 
-type resolver struct {
-	anchors map[string]ast.Node
-	size    int
-}
+	maxResolved = 4 << 20 // bytes that a file may stand for by its aliases
+	nodeSize    = 100     // counted for each value beside its text
+)
 
-func (r *resolver) resolve(n ast.Node, path string, depth int) (out ast.Node, err error) {
-	t := n.GetToken()
-	if r.size += nodeSize + len(path) + len(t.Value); r.size > maxResolved {
-		return nil, errorAt(t, "with its aliases the file is larger than the limit of %d MiB; repeat less", maxResolved>>20)
-	}
+const noAnchor = "this alias has no anchor above it; add one with &, or put a text that begins with * in quotes"
+
+func checkDepth(depth int) error {
 	if depth > maxDepth {
-		return nil, tooDeep(t)
+		return fmt.Errorf("nested deeper than the limit of %d levels; check the brackets and the indentation", maxDepth)
 	}
-	switch n := n.(type) {
-	case *ast.AnchorNode:
-		out, err = r.resolve(n.Value, path, depth)
-		r.anchors[textOf(n.Name)] = out
-	case *ast.AliasNode:
-		anchored := r.anchors[textOf(n.Value)]
-		if anchored == nil {
-			return nil, errorAt(t, "this alias has no anchor above it; add one with &, or put a text that begins with * in quotes")
-		}
-		out, err = r.resolve(anchored, path, depth)
-	case *ast.TagNode:
-		out, err = r.tagged(n, path, depth)
-	case *ast.MappingKeyNode:
-		out, err = r.resolve(n.Value, path, depth)
-	case *ast.MappingValueNode:
-		out, err = r.mapping(ast.Mapping(t, false, n), path, depth)
-	case *ast.MappingNode:
-		out, err = r.mapping(n, path, depth)
-	case *ast.SequenceNode:
-		list := ast.Sequence(t, n.IsFlowStyle)
-		for i, item := range n.Values {
-			if item, err = r.resolve(item, fmt.Sprintf("%s[%d]", path, i), depth+1); err != nil {
-				return nil, err
-			}
-			list.Values = append(list.Values, item)
-		}
-		out = list
-	case *ast.LiteralNode:
-		out = textNode(n, n.Value.Value)
-	default:
-		out = scalar(t)
+	return nil
+}
+
+// resolveDocument copies a document into a tree without aliases and merge keys, in which each key is a text. Top-level
+// fields that begin with x- only hold anchors, and are left out. body may be nil.
+func resolveDocument(body *yaml.Node) (*yaml.Node, error) {
+	if body == nil {
+		return nil, nil
 	}
+	root, err := new(resolver).resolve(body, "")
 	if err != nil {
 		return nil, err
 	}
-	out.SetPath(path)
+	if root.Kind != yaml.MappingNode {
+		return root, nil
+	}
+	var kept []*yaml.Node
+	for key, value := range entries(root) {
+		if !strings.HasPrefix(key.Value, "x-") {
+			kept = append(kept, key, value)
+		}
+	}
+	root.Content = kept
+	return root, nil
+}
+
+type resolver struct {
+	above []*yaml.Node // the lists and mappings around the current node
+	size  int
+}
+
+func (r *resolver) resolve(n *yaml.Node, path string) (*yaml.Node, error) {
+	r.size += nodeSize + len(path) + len(n.Value)
+	switch tooDeep := checkDepth(len(r.above)); {
+	case tooDeep != nil:
+		return nil, errorAt(n, "%v", tooDeep)
+	case len(n.Content) > maxValues:
+		return nil, errorAt(n, "more than the limit of %d keys and values; move long bodies into files", maxValues)
+	case len(path) > maxPath:
+		return nil, errorAt(n, "the keys above this value are longer than the limit of %d bytes; put a text with a colon in quotes", maxPath)
+	case r.size > maxResolved:
+		return nil, errorAt(n, "with its aliases the file is larger than the limit of %d MiB; repeat less", maxResolved>>20)
+	case n.Kind == yaml.AliasNode && slices.Contains(r.above, n.Alias):
+		return nil, errorAt(n, noAnchor)
+	case n.Kind == yaml.AliasNode:
+		return r.resolve(n.Alias, path)
+	case !strings.HasPrefix(n.ShortTag(), "!!"): // the library would drop the tag of another program, such as !include
+		return nil, errorAt(n, "YAML tags are not supported; put a text that begins with ! in quotes")
+	case n.Kind == yaml.ScalarNode:
+		return resolveScalar(n)
+	}
+	r.above = append(r.above, n)
+	defer func() { r.above = r.above[:len(r.above)-1] }()
+	out := &yaml.Node{Kind: n.Kind, Line: n.Line, Column: n.Column}
+	if n.Kind == yaml.MappingNode {
+		return out, r.addEntries(out, n, path)
+	}
+	for i, item := range n.Content {
+		item, err := r.resolve(item, itemPath(path, i))
+		if err != nil {
+			return nil, err
+		}
+		out.Content = append(out.Content, item)
+	}
 	return out, nil
 }
 
-// tagged refuses the tags of other programs, such as !include, which the library would drop.
-func (r *resolver) tagged(n *ast.TagNode, path string, depth int) (ast.Node, error) {
-	tag := textOf(n)
-	if _, standard := token.ReservedTagKeywordMap[token.ReservedTagKeyword(tag)]; !standard {
-		return nil, errorAt(n.Start, "YAML tags are not supported; put a text that begins with ! in quotes")
-	}
-	value, err := r.resolve(n.Value, path, depth)
+// pasted matches what word processors and web pages put in the place of YAML's spaces and quotes.
+var pasted = regexp.MustCompile(`^[“„‘]|(?:^-?|:)[\x{A0}\x{200B}\x{FEFF}]|[\x{A0}\x{200B}\x{FEFF}]$`)
+
+// resolveScalar refuses characters that look right in an editor, and would change a value.
+func resolveScalar(n *yaml.Node) (*yaml.Node, error) {
+	out := &yaml.Node{Kind: n.Kind, Style: n.Style, Tag: n.ShortTag(), Value: unmasked(n), Line: n.Line, Column: n.Column}
 	switch {
-	case err != nil || !isScalar(value):
-	case tag == string(token.StringTag):
-		return textNode(value, textOf(value)), nil
-	case tag == string(token.BinaryTag):
-		data, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(textOf(value)), ""))
-		if err != nil {
-			return nil, errorAt(n.Start, "!!binary: %v", err)
+	case strings.Contains(n.Value, notUTF8):
+		return nil, errorAt(n, "this text is not UTF-8; save the file as UTF-8")
+	case n.Style == 0 && pasted.MatchString(n.Value):
+		return nil, errorAt(n, "%+q is a typographic quote or an invisible space; type a plain one, or put the text in plain quotes",
+			strings.TrimLeft(pasted.FindString(n.Value), "-:"))
+	case out.Tag == "!!binary":
+		var text string
+		if err := out.Decode(&text); err != nil {
+			return nil, errorAt(n, "!!binary: this is not base64")
 		}
-		return textNode(value, string(data)), nil
+		return textNode(n, text), nil
+	case out.Tag == "!!timestamp":
+		return textNode(n, out.Value), nil
 	}
-	return value, err
+	return out, nil
 }
 
-// mapping applies merge keys: a mapping's own keys win, then those of the first mapping that is merged.
-func (r *resolver) mapping(n *ast.MappingNode, path string, depth int) (ast.Node, error) {
-	out, has := ast.Mapping(n.Start, n.IsFlowStyle), map[string]bool{}
-	var merged []*ast.MappingValueNode
-	for _, entry := range n.Values {
-		if entry.Key.IsMergeKey() {
-			entries, err := r.merge(entry, path, depth)
+// addEntries applies merge keys: a mapping's own keys win, then those of the first mapping that is merged.
+func (r *resolver) addEntries(out, n *yaml.Node, path string) error {
+	has := map[string]*yaml.Node{}
+	var merged []*yaml.Node
+	for key, value := range entries(n) {
+		if key.ShortTag() == "!!merge" {
+			sources, err := r.mergedBy(key, value, path)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			merged = append(merged, entries...)
+			merged = append(merged, sources...)
 			continue
 		}
-		key, err := r.resolve(entry.Key, path, depth)
-		if err != nil {
-			return nil, err
+		if n.Style&yaml.FlowStyle != 0 {
+			key, value = withoutSpace(key, value)
 		}
-		name := textOf(key)
-		if _, is := key.(ast.ScalarNode); !is || strings.Contains(name, "\n") {
-			return nil, errorAt(key.GetToken(), "a key must be a text of one line; check the quotes and the indentation")
+		key, err := r.resolve(key, path)
+		switch {
+		case err != nil:
+			return err
+		case key.Kind != yaml.ScalarNode || strings.Contains(key.Value, "\n"):
+			return errorAt(key, "a key must be a text of one line; check the quotes and the indentation")
+		case has[key.Value] != nil:
+			return errorAt(key, "mapping key %q already defined in line %d; keep one of them", key.Value, has[key.Value].Line)
 		}
-		key.SetPath(strings.TrimPrefix(path+"."+name, "."))
-		value, err := r.resolve(entry.Value, key.GetPath(), depth+1)
-		if err != nil {
-			return nil, err
+		if value, err = r.resolve(value, fieldPath(path, key.Value)); err != nil {
+			return err
 		}
-		out.Values, has[name] = append(out.Values, ast.MappingValue(entry.Start, textNode(key, name), value)), true
+		out.Content, has[key.Value] = append(out.Content, textNode(key, key.Value), value), key
 	}
-	for _, entry := range merged {
-		if name := textOf(entry.Key); !has[name] {
-			out.Values, has[name] = append(out.Values, entry), true
+	for _, source := range merged {
+		for key, value := range entries(source) {
+			if has[key.Value] == nil {
+				out.Content, has[key.Value] = append(out.Content, key, value), key
+			}
 		}
 	}
-	return out, nil
+	return nil
 }
 
-// merge returns the entries of the mappings behind a merge key.
-func (r *resolver) merge(entry *ast.MappingValueNode, path string, depth int) (entries []*ast.MappingValueNode, err error) {
-	sources := []ast.Node{entry.Value}
-	if list, is := entry.Value.(*ast.SequenceNode); is {
-		sources = list.Values
+// withoutSpace reads {quantity:2} as its author means it. For YAML, that is one key without a value.
+func withoutSpace(key, value *yaml.Node) (_, _ *yaml.Node) {
+	name, rest, _ := strings.Cut(key.Value, ":")
+	if name == "" || rest == "" || key.Style != 0 || !isNull(value) || value.Value != "" {
+		return key, value
 	}
-	for _, source := range sources {
-		if source, err = r.resolve(source, path, depth); err != nil {
-			return nil, err
-		}
-		m, is := source.(*ast.MappingNode)
-		if !is {
-			return nil, errorAt(entry.Key.GetToken(), "<< merges mappings only; write <<: *name, where &name marks a mapping")
-		}
-		entries = append(entries, m.Values...)
-	}
-	return entries, nil
+	return textNode(key, name), &yaml.Node{Kind: yaml.ScalarNode, Value: rest, Line: key.Line, Column: key.Column + len(name) + 1}
 }
 
-// scalar makes the node of a token.
-func scalar(t *token.Token) ast.Node {
-	switch t.Type {
-	case token.NullType, token.ImplicitNullType:
-		return ast.Null(t)
-	case token.BoolType:
-		return ast.Bool(t)
-	case token.IntegerType, token.BinaryIntegerType, token.OctetIntegerType, token.HexIntegerType:
-		return ast.Integer(t)
-	case token.FloatType:
-		return ast.Float(t)
+// mergedBy returns the mappings behind a merge key.
+func (r *resolver) mergedBy(key, value *yaml.Node, path string) ([]*yaml.Node, error) {
+	value, err := r.resolve(value, path)
+	if err != nil {
+		return nil, err
 	}
-	return ast.String(t)
-}
-
-// isScalar says whether a node is a single value other than null.
-func isScalar(n ast.Node) bool {
-	_, is := n.(ast.ScalarNode)
-	return is && n.Type() != ast.NullType
-}
-
-// textOf is a scalar as it was typed, without its quotes.
-func textOf(n ast.Node) string { return n.GetToken().Value }
-
-// textNode is a quoted text in the place of a node.
-func textNode(at ast.Node, text string) *ast.StringNode {
-	n := ast.String(token.DoubleQuote(text, strconv.Quote(text), at.GetToken().Position))
-	n.SetPath(at.GetPath())
-	return n
+	sources := []*yaml.Node{value}
+	if value.Kind == yaml.SequenceNode {
+		sources = value.Content
+	}
+	if slices.ContainsFunc(sources, func(n *yaml.Node) bool { return n.Kind != yaml.MappingNode }) {
+		return nil, errorAt(key, "<< merges mappings only; write <<: *name, where &name marks a mapping")
+	}
+	return sources, nil
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 )
 
-// The YAML library takes some of these texts for mappings.
 func TestATextWithAColonIsATextInEveryList(t *testing.T) {
 	for list, want := range map[string][]string{
 		"[bin/rails, db:migrate]":        {"bin/rails", "db:migrate"},

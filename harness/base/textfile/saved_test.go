@@ -78,14 +78,13 @@ func TestASavedFileGivesTheCleanResultOrNamesTheCause(t *testing.T) {
 		}
 		windows := strings.ReplaceAll(kind.text, "\n", "\r\n")
 		for way, text := range map[string]string{
-			"CRLF":               windows,
-			"CR":                 strings.ReplaceAll(kind.text, "\n", "\r"),
-			"mixed endings":      strings.Replace(kind.text, "\n", "\r\n", 1),
-			"no last line feed":  strings.TrimSuffix(kind.text, "\n"),
-			"BOM":                "\uFEFF" + windows,
-			"UTF-16LE":           encoded(binary.LittleEndian, utf16.Encode([]rune("\uFEFF"+windows))),
-			"UTF-16BE":           encoded(binary.BigEndian, utf16.Encode([]rune("\uFEFF"+windows))),
-			"UTF-16 without BOM": encoded(binary.LittleEndian, utf16.Encode([]rune(windows))),
+			"CRLF":              windows,
+			"CR":                strings.ReplaceAll(kind.text, "\n", "\r"),
+			"mixed endings":     strings.Replace(kind.text, "\n", "\r\n", 1),
+			"no last line feed": strings.TrimSuffix(kind.text, "\n"),
+			"BOM":               "\uFEFF" + windows,
+			"UTF-16LE":          encoded(binary.LittleEndian, utf16.Encode([]rune("\uFEFF"+windows))),
+			"UTF-16BE":          encoded(binary.BigEndian, utf16.Encode([]rune("\uFEFF"+windows))),
 		} {
 			if got, err := read(text); err != nil || got != clean {
 				t.Errorf("%s with %s: %v\n%s\nwant %s", name, way, err, got, clean)
@@ -94,6 +93,7 @@ func TestASavedFileGivesTheCleanResultOrNamesTheCause(t *testing.T) {
 		for _, c := range []struct{ way, kinds, text, cause string }{
 			// A dump may declare its encoding, so the database judges it. A body may be binary.
 			{"Windows-1252", "target scenario openapi env body", strings.ReplaceAll(windows, "é", "\xe9"), "not UTF-8"},
+			{"UTF-16 without BOM", "target scenario openapi env schema", encoded(binary.LittleEndian, utf16.Encode([]rune(windows))), "save it as UTF-8"},
 			{"UTF-32", "target scenario openapi env schema", encoded(binary.LittleEndian, []rune("\uFEFF"+windows)), "save it as UTF-8"},
 			{"tabs", "target scenario openapi", regexp.MustCompile(`(?m)^ +`).ReplaceAllString(kind.text, "\t"), "tab"},
 		} {

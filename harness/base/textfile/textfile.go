@@ -3,14 +3,16 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Limit is the size of the largest file of a kind, in bytes.
@@ -64,32 +66,24 @@ const byteOrderMark = "\uFEFF"
 
 var errNoText = errors.New("the file is binary, or damaged UTF-16 or UTF-32; save it as UTF-8 text")
 
-// Decode converts UTF-16 to UTF-8, and removes byte order marks. Other bytes stay as they are.
+// Decode converts UTF-16 with a byte order mark to UTF-8, and removes such marks. Other bytes stay as they are.
 func Decode(data []byte) ([]byte, error) {
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if !beginsAsUTF16(data, order) {
-			continue
-		}
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		text := []byte(string(utf16.Decode(units)))
-		if len(data)%2 != 0 || bytes.ContainsAny(text, "\x00\uFFFD") {
-			return nil, errNoText
-		}
-		data = text
-		break
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	if isDamaged := encodingOf(data) != nil && bytes.ContainsAny(text, "\x00\uFFFD"); err != nil || isDamaged {
+		return nil, errNoText
 	}
-	return bytes.TrimLeft(data, byteOrderMark), nil
+	return bytes.TrimLeft(text, byteOrderMark), nil
 }
 
-// beginsAsUTF16 looks for a byte order mark, or for two ASCII characters of two bytes each.
-func beginsAsUTF16(data []byte, order binary.ByteOrder) bool {
-	ascii := func(at int) bool {
-		return len(data) >= at+2 && order.Uint16(data[at:]) >= '\t' && order.Uint16(data[at:]) < utf8.RuneSelf
+// encodingOf is the UTF-16 that the byte order mark of a file names; nil for none.
+func encodingOf(data []byte) encoding.Encoding {
+	switch string(data[:min(len(data), 2)]) {
+	case "\xff\xfe":
+		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case "\xfe\xff":
+		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
 	}
-	return len(data) >= 2 && order.Uint16(data) == 0xFEFF || ascii(0) && ascii(2)
+	return nil
 }
 
 // Text is Decode for a file of lines. Every line of the result ends with a line feed alone.

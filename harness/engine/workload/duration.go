@@ -3,9 +3,6 @@ package workload
 import (
 	"fmt"
 	"time"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
 )
 
 // Std returns d as a time.Duration.
@@ -27,14 +24,5 @@ func (d *Duration) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// UnmarshalYAML is UnmarshalText with line and column in the error.
-func (d *Duration) UnmarshalYAML(node ast.Node) error {
-	text := node.String()
-	if s, ok := node.(*ast.StringNode); ok {
-		text = s.Value
-	}
-	if err := d.UnmarshalText([]byte(text)); err != nil {
-		return &yaml.SyntaxError{Message: err.Error(), Token: node.GetToken()}
-	}
-	return nil
-}
+// Example says what a scenario may have here.
+func (Duration) Example() string { return "write a duration, such as 250ms or 2s" }

@@ -6,7 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
+
+	"github.com/idemstorm/idemstorm/harness/base/specfile"
 )
 
 func TestErrorsNameTheField(t *testing.T) {
@@ -49,8 +51,8 @@ func TestDurationsNeedAUnit(t *testing.T) {
 	if s.Phases[0].For.Std() != 250*time.Millisecond || s.Phases[0].Bound.Std() != 2*time.Second {
 		t.Errorf("read %v and %v", s.Phases[0].For, s.Phases[0].Bound)
 	}
-	err := yaml.Unmarshal([]byte("phases:\n  - name: p\n    for: 250\n"), &s)
-	if err == nil || !strings.Contains(err.Error(), "[3:10]") || !strings.Contains(err.Error(), "is not a duration such as 250ms") {
+	err := specfile.Decode("s.yaml", []byte("phases:\n  - name: p\n    for: 250\n"), &s)
+	if err == nil || !strings.Contains(err.Error(), "s.yaml:3:10: ") || !strings.Contains(err.Error(), "is not a duration such as 250ms") {
 		t.Errorf("error is %v", err)
 	}
 	b, _ := json.Marshal(Duration(time.Second))
@@ -100,7 +102,7 @@ func TestASpecSurvivesYAML(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got Spec
-	if err := yaml.UnmarshalWithOptions(b, &got, yaml.Strict()); err != nil {
+	if err := yaml.Load(b, &got, yaml.WithKnownFields()); err != nil {
 		t.Fatalf("%v in\n%s", err, b)
 	}
 	if got.Phases[0].Bound != want.Phases[0].Bound || got.Phases[0].Manners != want.Phases[0].Manners || got.Retries["r"] != want.Retries["r"] {

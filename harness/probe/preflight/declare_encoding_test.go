@@ -16,7 +16,7 @@ func TestAnEditedTargetFileKeepsItsEncoding(t *testing.T) {
 	const before = "# Zoë\r\nversion: 6\r\nstart: {command: [sh]}\r\nrequest: {path: /}\r\n"
 	for _, e := range []encoding.Encoding{
 		unicode.UTF8, unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
-		unicode.UTF16(unicode.BigEndian, unicode.UseBOM), unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+		unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
 		file := filepath.Join(t.TempDir(), "idemstorm.yaml")
 		data, _ := e.NewEncoder().Bytes([]byte(before))

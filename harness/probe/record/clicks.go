@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/google/renameio/v2"
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/idemstorm/idemstorm/harness/base/textfile"
@@ -135,13 +136,9 @@ func (c Clicks) save(file string) error {
 	if err := os.WriteFile(filepath.Join(dir, ".gitignore"), []byte("# Your clicks, with passwords and cookies.\n*\n"), 0o600); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(dir, ".new-*")
+	data, err := json.Marshal(c)
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name())
-	if err := errors.Join(json.NewEncoder(f).Encode(c), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
+	return renameio.WriteFile(file, append(data, '\n'), 0o600, renameio.WithTempDir(dir), renameio.WithStaticPermissions(0o600))
 }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/engine/calibration"
@@ -120,7 +120,7 @@ func (o Options) saveInputs() error {
 }
 
 func (o Options) saveScenario() error {
-	data, err := yaml.Marshal(o.Scenario)
+	data, err := yaml.Dump(o.Scenario, yaml.WithLineWidth(-1))
 	if err != nil {
 		return fmt.Errorf("encode the scenario: %w", err)
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/idemstorm/idemstorm/harness/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/engine/operation"
@@ -85,7 +87,7 @@ func (o Options) newFacts() verdict.Run {
 	command := []string{"idemstorm", "run", cmp.Or(o.Ref, o.Scenario.Name), "--seed", strconv.FormatUint(o.Seed, 10)}
 	for _, flag := range []struct{ name, value string }{{"target", o.Target.PathArgument()}, {"variant", o.Variant}, {"strategy", o.Strategy}} {
 		if flag.value != "" {
-			command = append(command, "--"+flag.name, Quote(flag.value))
+			command = append(command, "--"+flag.name, shellescape.Quote(flag.value))
 		}
 	}
 	routes := o.Routes
@@ -93,7 +95,7 @@ func (o Options) newFacts() verdict.Run {
 		routes = several[:1] // a test has a stage for each route
 	}
 	for _, route := range routes {
-		command = append(command, "--route", Quote(route))
+		command = append(command, "--route", shellescape.Quote(route))
 	}
 	if o.Replicas != 0 {
 		command = append(command, "--replicas", strconv.Itoa(o.Replicas))

@@ -5,7 +5,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	sdk "github.com/stripe/stripe-go/v85"
+	sdk "github.com/stripe/stripe-go/v87"
 
 	"github.com/idemstorm/idemstorm/harness/provider/callkey"
 )

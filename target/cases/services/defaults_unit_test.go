@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 // withEvidence is the only target file here that has queries.
@@ -14,7 +14,9 @@ const withEvidence = "wallet/evidence.yaml"
 // listed is a line of services.yaml.
 type listed struct {
 	Target, Expect string
-	Env            struct{ BUG string }
+	Env            struct {
+		BUG string `yaml:"BUG"`
+	}
 }
 
 // listedServices returns the lines of services.yaml, apart from those whose file has evidence.

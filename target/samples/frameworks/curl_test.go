@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 	"github.com/idemstorm/idemstorm/target/internal/cases"

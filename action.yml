@@ -7,13 +7,13 @@ inputs:
     description: The target file that describes your service (idemstorm help target-file)
     default: idemstorm.yaml
   test:
-    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (idemstorm help guides/test). A file with record, listen or accept implies it
+    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (idemstorm help guides/test). A file with record, listen or accept implies it, unless the job names scenarios, a suite or a limit
     default: "false"
   shard:
     description: Test only a part of the routes, such as 2/4. It implies test
     default: ""
   strict:
-    description: Let idemstorm test fail for a warning too, which is a wrong answer beside right data. Scenarios and explore always do
+    description: Fail for a warning too, which is a wrong answer beside right data
     default: "false"
   scenarios:
     description: Names of scenarios, separated by spaces (default, every scenario that the target file has enough information for)
@@ -123,14 +123,16 @@ runs:
       id: choose
       shell: bash
       run: |
-        # run and explore cannot record or play clicks, and ignore accepted findings. Chosen scenarios still get them.
-        fields='record|listen|accept'
-        if [ -n "$SCENARIOS$FOR_RUN" ]; then fields='record|listen'; fi
-        if [ -n "$SHARD" ] || LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($fields)[\"']? *:" |
-          grep -viE "^[\"']?listen[\"']? *: *false" > /dev/null; then TEST=true; fi
+        has() {
+          LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($1)[\"']? *:" |
+            grep -viE "^[\"']?listen[\"']? *: *false" > /dev/null
+        }
+        # A job that chooses nothing tests a recording, clicks or accepted findings.
+        if [ -n "$SHARD" ] || { [ -z "$SCENARIOS$FOR_RUN" ] && has 'record|listen|accept'; }; then TEST=true; fi
         echo "test=$TEST" >> "$GITHUB_OUTPUT"
+        if [ "$TEST" != true ] && has 'record|listen'; then echo "recorded=true" >> "$GITHUB_OUTPUT"; fi # explore needs one request
         if [ "$TEST" = true ] && [ -n "$FOR_RUN" ]; then
-          echo "::error::suite, p99, max-errors and baseline apply to scenarios, but this job runs idemstorm test. Give them a job without test, shard, record and listen."
+          echo "::error::suite, p99, max-errors and baseline apply to scenarios, but this job runs idemstorm test. Give them a job without test and shard."
           exit 2
         fi
       env:
@@ -154,8 +156,10 @@ runs:
         for flag in "$SUITE" "$P99" "$MAX_ERRORS" "$BASELINE"; do
           if [ -n "${flag#*=}" ]; then flags+=("$flag"); fi
         done
+        if [ "${STRICT:-}" = true ]; then flags+=(--strict); fi
         idemstorm run $SCENARIOS "$TARGET" "${flags[@]}"
       env:
+        STRICT: ${{ inputs.strict }}
         SCENARIOS: ${{ inputs.scenarios }}
         TARGET: ${{ inputs.target }}
         OUT: ${{ inputs.out }}
@@ -165,10 +169,10 @@ runs:
         BASELINE: --baseline=${{ inputs.baseline }}
     - name: Try every order of the SQL statements
       id: explore
-      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && steps.choose.outputs.test != 'true' }}
+      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && steps.choose.outputs.test != 'true' && steps.choose.outputs.recorded != 'true' }}
       shell: bash
-      run: idemstorm explore "$TARGET" --out "$OUT/explore"
-      env: {TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
+      run: idemstorm explore "$TARGET" --out "$OUT/explore" $([ "${STRICT:-}" != true ] || echo --strict)
+      env: {STRICT: "${{ inputs.strict }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Show the summary
       if: ${{ !cancelled() }}
       shell: bash

@@ -85,14 +85,13 @@ func TestTheActionUploadsOnlyFinishedAnalyses(t *testing.T) {
 	}
 }
 
-func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
+func TestTheActionTestsARecordingOrAcceptedFindingsIfTheJobChoosesNothing(t *testing.T) {
 	for _, c := range []struct{ text, env, want string }{
 		{"version: 6\n# record: npm test\nrequest:\n  headers:\n    accept: a\n", "SHARD=", "false"},
 		{"version: 6\n", "TEST=true", "true"},
 		{"version: 6\n", "SHARD=1/2", "true"},
-		{"\uFEFFrecord: npm test\r\n", "SCENARIOS=race", "true"},
+		{"\uFEFFrecord: npm test\r\n", "SCENARIOS=", "true"},
 		{"version: 6\nlisten: true # not false\n", "SCENARIOS=", "true"},
-		{"version: 6\nlisten: true\n", "SCENARIOS=race", "true"},
 		{"version: 6\nlisten: false\ndatabase:\n  listen: 127.0.0.1:6543\n", "SCENARIOS=", "false"},
 		{"version: 6\naccept:\n", "SCENARIOS=", "true"},
 		{"version: 6\naccept:\n", "SCENARIOS=race", "false"},
@@ -210,5 +209,17 @@ func TestTheKeyOfTheActionsBuildFollowsItsFiles(t *testing.T) {
 	same, changed := keyAfter("touch go.mod README.md"), keyAfter("echo 'p {}' > reports/page.css")
 	if same != first || changed == first {
 		t.Errorf("at first %s, for the same code %s, and for other code %s", first, same, changed)
+	}
+}
+
+func TestTheActionRunsTheSuiteOfARecordingAndExploresNothing(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
+	if err := os.WriteFile(file, []byte("record: npm test\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, env := range []string{"FOR_RUN=quick", "SCENARIOS=race"} {
+		if got := actionStep(t, "choose", "TEST=false", "TARGET="+file, env); !slices.Equal(got, []string{"test=false", "recorded=true"}) {
+			t.Errorf("with %s: %q", env, got)
+		}
 	}
 }

@@ -73,7 +73,7 @@ func (a action) runs(t *testing.T, s step, failed bool) bool {
 			if a.Inputs["test"].Default == "true" {
 				return false
 			}
-		case term == "inputs.version == 'latest'", term == "steps.install.outputs.built == 'true'": // as in a first job
+		case term == "inputs.version == 'latest'", term == "steps.install.outputs.built == 'true'", term == "inputs.recorded != 'true'": // as in a first job
 		case isInput:
 			if a.fill(t, "${{ "+input+" }}") != "true" {
 				return false

@@ -181,10 +181,13 @@ func TestTheActionOfGitHub(t *testing.T) {
 	t.Parallel()
 	a := readAction(t)
 	var w workflow
-	page := readCIPage(t)
-	page.decode(t, ".github/workflows/idempotency.yml", &w)
-	if lines := strings.Count(page.blocks[".github/workflows/idempotency.yml"], "\n"); lines > 5 {
-		t.Errorf("the workflow has %d lines", lines)
+	readCIPage(t).decode(t, ".github/workflows/gate.yml", &w)
+	for _, s := range w.Jobs["idempotency"].Steps {
+		for input := range s.With {
+			if _, known := a.Inputs[input]; !known && s.Uses == "./.idemstorm-src" {
+				t.Errorf("the action has no input %s", input)
+			}
+		}
 	}
 	for _, broken := range []bool{false, true} {
 		t.Run(map[bool]string{false: "a right service passes", true: "a race fails, and is annotated"}[broken], func(t *testing.T) {

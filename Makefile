@@ -66,8 +66,6 @@ format: ## format every Go file
 generate: ## write the generated documents and the schemas anew
 	@bash cmd/scripts/need-postgres
 	$(GO) test ./cmd/idemstorm -run TestTheGenerated -update
-	$(GO) test ./harness/testbed/fault -run TestTheTableOfFaults -update
-	$(GO) test ./harness/facts/contract -run TestTheDocumentOfProfiles -update
 	$(GO) test ./harness/judge/decide -update
 	$(GO) test ./docs/schema -update
 

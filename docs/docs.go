@@ -5,5 +5,5 @@ import "embed"
 
 // Pages are the pages of the manual and the JSON Schemas, by paths such as guides/stores.md.
 //
-//go:embed architecture.md upgrading.md guides/*.md reference/*.md results/*.md internals/*.md schema/*.md schema/*.json
+//go:embed upgrading.md guides/*.md reference/*.md schema/*.md schema/*.json
 var Pages embed.FS

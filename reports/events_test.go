@@ -37,7 +37,7 @@ func TestOneEventIsOneQuestionWithItsChangesBelowIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	page, _ := os.ReadFile(filepath.Join(dir, model.HTMLFile))
-	wantParts(t, string(page), "Question about jobs.id, mails", "– mails is missing.", "once: [jobs.id, mails]")
+	wantParts(t, string(page), "Is the change of jobs.id, mails a part of the work", "– mails is missing.", "once: [jobs.id, mails]")
 
 	first, second := losing("jobs.id", "mails"), losing("parcels")
 	first.Route, second.Route = "POST /a", "POST /b"

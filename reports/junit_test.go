@@ -72,8 +72,8 @@ func TestTwoParsersReadEveryInvariantAndGateOfEveryScenario(t *testing.T) {
 		}
 		cases := 0
 		for _, r := range runs {
-			cases += 1 + len(r.Verdict.Findings) + len(r.Verdict.Gates)
-			for _, f := range r.Verdict.Findings {
+			cases += 1 + len(applicable(r)) + len(r.Verdict.Gates)
+			for _, f := range applicable(r) {
 				if status, there := got[r.Scenario+"/"+f.Invariant]; !there || status != f.Status {
 					t.Errorf("%s reads %s of %s as %v, %v; it is %v", name, f.Invariant, r.Scenario, status, there, f.Status)
 				}

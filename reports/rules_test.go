@@ -7,16 +7,19 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
+	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/reports/html"
 	"github.com/idemstorm/idemstorm/reports/markdown"
@@ -134,10 +137,15 @@ func TestJUnitPassesExactlyWhenTheRunPassed(t *testing.T) {
 		if s.Tests != len(s.Cases) || s.Failures+s.Errors != bad || s.Skipped != skipped {
 			t.Errorf("%s: totals %+v do not count the cases", name, s)
 		}
-		if want := 1 + len(run.Verdict.Findings) + len(run.Verdict.Gates); s.Tests != want {
+		if want := 1 + len(applicable(run)) + len(run.Verdict.Gates); s.Tests != want {
 			t.Errorf("%s: %d cases, want %d", name, s.Tests, want)
 		}
 	}
+}
+
+// applicable leaves out the checks that no line of a target file could switch on.
+func applicable(run verdict.Run) []verdict.Finding {
+	return slices.DeleteFunc(slices.Clone(run.Verdict.Findings), func(f verdict.Finding) bool { return f.Status == result.NotJudged && !f.Addable })
 }
 
 func TestNothingInconclusiveIsEverShownAsPassed(t *testing.T) {
@@ -166,6 +174,7 @@ func TestNoFormatLetsControlCharactersOrMarkupThrough(t *testing.T) {
 				t.Errorf("%s holds %q", format, forbidden)
 			}
 		}
+		text = strings.Replace(text, "<script>"+string(html.Script)+"</script>", "", 1)
 		if format == ".html" && (strings.Contains(text, "<script") || strings.Contains(text, `href="javascript`)) {
 			t.Errorf("%s holds a script", format)
 		}
@@ -180,7 +189,7 @@ func TestNoTerminalLineIsWiderThanTheTerminal(t *testing.T) {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(b.String()) {
-				wide := utf8.RuneCountInString(strings.TrimRight(line, "\n")) > width
+				wide := ansi.StringWidth(line) > width
 				if isCommand := strings.HasSuffix(line, "\\\n") || name == "nasty"; wide && !isCommand {
 					t.Errorf("%s at %d: %q", name, width, line)
 				}

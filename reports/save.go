@@ -113,6 +113,14 @@ const ScheduleFile = "schedule.json"
 
 // SaveExploration writes the files of --out. It writes the result first, since the other files can be created from it.
 func SaveExploration(dir string, result schedule.Result) error {
+	if err := SaveSearch(dir, result); err != nil {
+		return err
+	}
+	return SaveExplorationHTML(dir, result)
+}
+
+// SaveSearch writes the result of an exploration and its schedule, without a page.
+func SaveSearch(dir string, result schedule.Result) error {
 	result.Schedule = result.Schedule.SavedIn(dir)
 	if err := SaveResult(dir, result); err != nil {
 		return err
@@ -124,7 +132,7 @@ func SaveExploration(dir string, result schedule.Result) error {
 	} else if err = os.Remove(path); errors.Is(err, os.ErrNotExist) { // the schedule of an earlier exploration does not belong to this result
 		err = nil
 	}
-	return errors.Join(err, SaveExplorationHTML(dir, result))
+	return err
 }
 
 // SaveResult writes the result of an exploration, or of a stage of a test, as JSON.

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
 	"pgregory.net/rapid"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
@@ -76,7 +76,7 @@ func TestNoDrawingIsWiderThanTheTerminal(t *testing.T) {
 			rt.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
-			if n := utf8.RuneCountInString(strings.TrimRight(line, "\n")); n > model.Columns {
+			if n := ansi.StringWidth(line); n > model.Columns {
 				rt.Fatalf("%d columns: %q", n, line)
 			}
 		}

@@ -3,7 +3,10 @@ package reports
 import (
 	"errors"
 	"io"
+	"path"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
@@ -36,6 +39,30 @@ func (c Combined) Save(dir string) error {
 	return errors.Join(
 		save(dir, model.HTMLFile, v, html.WriteTest), save(dir, model.JUnitFile, v, junit.WriteTest), save(dir, model.MarkdownFile, v, markdown.WriteTest), save(dir, SARIFFile, v, sarif.WriteTest),
 	)
+}
+
+// SaveStage writes the page of a stage, if that has more to show than its row. dir is the folder of the test.
+func (c Combined) SaveStage(dir string, s combined.Stage) error {
+	folder := s.Name
+	if i := slices.IndexFunc(c.Routes, func(r combined.Route) bool { return r.Name == s.Route }); i >= 0 {
+		folder = path.Join(c.Routes[i].Folder, s.Name)
+	}
+	parent := strings.Repeat("../", strings.Count(folder, "/")+1) + model.HTMLFile
+	switch dir = filepath.Join(dir, folder); {
+	case !model.HasPage(s):
+		return nil
+	case s.Orders != nil:
+		orders := *s.Orders
+		orders.Parent = parent
+		return SaveExplorationHTML(dir, orders)
+	case s.Crashes != nil:
+		crashes := *s.Crashes
+		crashes.Parent = parent
+		return SaveCrashHTML(dir, crashes)
+	}
+	run := *s.Run
+	run.Parent, run.Origin = parent, c.Origin
+	return SaveAll(dir, run)
 }
 
 // save writes a view in one format.

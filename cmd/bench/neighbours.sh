@@ -1,6 +1,6 @@
 #!/bin/sh
 # Which mistakes of a small service does k6 find, which ones does a look at the rows after the same load, and which ones does Idemstorm? Prints the table
-# of docs/results/comparison.md.
+# of cmd/bench/results/comparison.md.
 set -eu
 cd "$(dirname "$0")/../.."
 . cmd/bench/peers.sh >&2

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures how the bundled server recovers from each kind of fault: runs every scenario that has faults, some times with different seeds, and
-# writes docs/reference/recovery.json and the table in docs/reference/faults.md that is made from it.
+# writes cmd/bench/recovery/recovery.json.
 #
 #   cmd/bench/recovery.sh [runs of each scenario, default 3]
 set -eu
@@ -16,5 +16,4 @@ for scenario in $(grep -l '^faults:' scenarios/*.yaml | xargs -n 1 basename -s .
 	done
 done
 go run ./cmd/bench/recovery "$work/runs" >"$work/recovery.json"
-mv "$work/recovery.json" docs/reference/recovery.json
-go test ./harness/testbed/fault -run TestTheTableOfFaults -update
+mv "$work/recovery.json" cmd/bench/recovery/recovery.json

@@ -97,6 +97,9 @@ func TestHelpPrintsCommandsAndPages(t *testing.T) {
 		"stores":                   "sealed network (idemstorm help connections)",
 		"frameworks":               "Django (in the repository: target/samples/frameworks/django)",
 		"docs/guides/ci.md#docker": "# Run it in CI",
+		"faults":                   "path-hang, on store",
+		"profiles":                 "| mismatch | ",
+		"target-reference":         "| `effects_within` | ",
 		"run-event.json":           `"$schema"`,
 	} {
 		got, err := printedHelp(strings.Fields(args)...)

@@ -40,7 +40,8 @@ func TestAFileOfEachVersionIsSealedAndCatchesARace(t *testing.T) {
 				t.Fatal(err)
 			}
 			out, exit := runIn(t, dir, nil, "test", "--out", "out")
-			if exit != verdict.ExitViolated || !strings.Contains(out, "saved 2 times in orders") || !strings.Contains(out, "Network: sealed") {
+			page, _ := os.ReadFile(filepath.Join(dir, "out", "report.html")) // then it lacks the line
+			if exit != verdict.ExitViolated || !strings.Contains(out, "saved 2 times in orders") || !strings.Contains(string(page), "Network: sealed") {
 				t.Errorf("exit code %d: %s", exit, out)
 			}
 			if kept, _ := os.ReadFile(filepath.Join(dir, "idemstorm.yaml")); !strings.HasPrefix(string(kept), file) {

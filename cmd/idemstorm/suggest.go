@@ -21,7 +21,10 @@ func finish(cmd *cobra.Command) {
 		cmd.SetUsageFunc(printGroupedUsage)
 	} else if !cmd.HasParent() {
 		cobra.AddTemplateFunc("plainSwitches", manpage.PlainSwitches)
-		cmd.SetUsageTemplate(strings.ReplaceAll(cmd.UsageTemplate(), ".FlagUsages |", ".FlagUsages | plainSwitches |"))
+		cobra.AddTemplateFunc("getsLine", func(c *cobra.Command) bool { return !strings.HasSuffix(c.GroupID, oneLine) })
+		cmd.SetUsageTemplate(strings.NewReplacer(
+			".FlagUsages |", ".FlagUsages | plainSwitches |", "(eq .GroupID $group.ID)", "(eq .GroupID $group.ID) (getsLine .)",
+		).Replace(cmd.UsageTemplate()))
 	}
 	if choices, ok := argChoices[cmd.CommandPath()]; ok {
 		directive := cobra.ShellCompDirectiveNoFileComp

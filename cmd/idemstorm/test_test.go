@@ -24,7 +24,7 @@ const failedAPI = `#!/usr/bin/env bash
 printf '[%s]' "$@"
 mkdir out
 echo '## FAILED' > out/summary.md
-touch out/report.html
+echo '<title>FAILED</title>' > out/report.html
 exit 1
 `
 
@@ -120,7 +120,7 @@ func (r runner) checkDemoWithoutSources(t *testing.T, program string) {
 func checkDemoPage(t *testing.T, dir string, reports int) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(dir, "runs/demo/index.html"))
-	links := regexp.MustCompile(`href="([^"]+)">[^<]+</a><pre>[^<]`).FindAllStringSubmatch(string(page), -1)
+	links := regexp.MustCompile(`[A-Z]</td><td><a href="([^"]+)">[^<]+</a></td><td>[^<]`).FindAllStringSubmatch(string(page), -1)
 	if len(links) != reports {
 		t.Errorf("the page has %d reports with a result, want %d (%v):\n%s", len(links), reports, err, page)
 	}

@@ -68,7 +68,7 @@ file; 3 a server or its database did not start; 5 interrupted, or a correct serv
 	flags.StringVar(&f.DSN, "dsn", "", "use this PostgreSQL server (default: a throwaway server)")
 	flags.StringVar(&f.BinDir, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	flags.StringVar(&f.Target, "target", "", "use this target file for the bundled server, to see how many bugs its evidence shows (default: the bundled file)")
-	flags.StringVar(&f.List, "list", "", "file with your own services and the invariants that they must violate, see idemstorm help extending (default: the bundled variants)")
+	flags.StringVar(&f.List, "list", "", "file with your own services and the invariants that they must violate, see idemstorm help services.json (default: the bundled variants)")
 	flags.StringVar(&f.Out, "out", "", "directory for the runs of undetected variants (default: none)")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		return selftest.Zoo(cmd.Context(), cmd.OutOrStdout(), f, names)

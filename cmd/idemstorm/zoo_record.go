@@ -25,7 +25,7 @@ With --list it explores your own services instead, and prints their verdicts, co
 	flags.IntVar(&f.Parallel, "parallel", 2, "number of variants to run in parallel")
 	flags.BoolVar(&f.Short, "short", false, "print one row for each invariant, without luck rates; with --list, no counterexamples")
 	flags.StringVar(&f.Journal, "journal", "", "file for the measurements, to continue after an interruption (default: none)")
-	flags.StringVar(&f.List, "list", "", "file with your own services, see idemstorm help extending (default: the bundled variants)")
+	flags.StringVar(&f.List, "list", "", "file with your own services, see idemstorm help services.json (default: the bundled variants)")
 	flags.IntVar(&f.Attempts, "attempts", 200, "with --list: number of plain concurrent attempts on each broken service, to measure how often they find the bug by luck")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		return selftest.Record(cmd.Context(), cmd.OutOrStdout(), f, names)

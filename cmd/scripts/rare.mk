@@ -124,14 +124,14 @@ installed: ### install the last commit from an archive and from a git URL, and r
 
 .PHONY: large
 large: RUNS = 10
-large: ### explore a shop with long requests, correct and with six mistakes (docs/results/services.md): make large RUNS=1
+large: ### explore a shop with long requests, correct and with six mistakes (cmd/bench/results/services.md): make large RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	cd target/cases/services/large && npm ci --no-audit --no-fund --ignore-scripts
 	go test -tags live ./harness/tests/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
-applications: $(BIN) ### install four real applications, and test them unchanged: see docs/results/services.md
+applications: $(BIN) ### install four real applications, and test them unchanged: see cmd/bench/results/services.md
 	@bash cmd/scripts/need-postgres
 	bash target/published/applications/run $(BIN) redmine directus parse tryton
 

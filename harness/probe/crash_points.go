@@ -119,7 +119,7 @@ func (t *Test) crash(ctx context.Context, turn Turn, o crashes.Options, reproduc
 	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+shellescape.Quote(t.File)+" --crash-points"), reproduce
 	out.Crashes = &result
-	return out, errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
+	return out, reports.SaveResult(turn.Dir, result)
 }
 
 func (t *Test) crashOptions(turn Turn) rig.Options {

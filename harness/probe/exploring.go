@@ -75,5 +75,5 @@ func (t *Test) inRounds(ctx context.Context, turn Turn, only string, play func(c
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File) + " --only " + only)
 	out := Outcome{Stage: combined.Stage{Orders: &result}, Outside: x.UsesOtherStores()}
-	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
+	return out, errors.Join(err, clean(), reports.SaveSearch(turn.Dir, result))
 }

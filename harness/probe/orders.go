@@ -60,7 +60,7 @@ func (t *Test) reportControls(ctx context.Context, turn Turn) (Outcome, error) {
 	}
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File))
-	return Outcome{Stage: combined.Stage{Orders: &result}}, reports.SaveExploration(turn.Dir, result)
+	return Outcome{Stage: combined.Stage{Orders: &result}}, reports.SaveSearch(turn.Dir, result)
 }
 
 // pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any
@@ -154,7 +154,7 @@ func (t *Test) search(ctx context.Context, o rig.Options, flags string, turn Tur
 	}
 	out.Outwaited, out.Gaps = outwaited.Load(), service.Redact(t.Target, x.Gaps())
 	out.Orders, out.Outside = &result, x.UsesOtherStores()
-	return out, errors.Join(err, clean(), reports.SaveExploration(dir, result))
+	return out, errors.Join(err, clean(), reports.SaveSearch(dir, result))
 }
 
 func judgeOrders(s *combined.Stage, dir string, a Answers) error {

@@ -5,7 +5,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/probe/preflight"
-	"github.com/idemstorm/idemstorm/reports"
 )
 
 // Outcome is what each probe returns. Only probes and reports read the file formats in it.
@@ -27,19 +26,6 @@ func (o Outcome) IsOfLoad() bool { return o.Run != nil }
 
 // StopsAtFinding reports whether the stage is of a kind that a finding ends, unless one is expected.
 func (o Outcome) StopsAtFinding() bool { return o.Orders != nil || o.Crashes != nil }
-
-// SaveReports writes the reports in the folder of a stage again.
-func SaveReports(s combined.Stage, dir string) error {
-	switch {
-	case s.Orders != nil:
-		return reports.SaveExplorationHTML(dir, *s.Orders)
-	case s.Crashes != nil:
-		return reports.SaveCrashHTML(dir, *s.Crashes)
-	case s.Run != nil:
-		return reports.SaveAll(dir, *s.Run)
-	}
-	return nil
-}
 
 // Setback says why a stage has no result yet. The test makes a repair, and the stage stays open. The zero value is none.
 type Setback struct {

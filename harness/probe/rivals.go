@@ -117,7 +117,7 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	out := Outcome{Stage: combined.Stage{Orders: &result, Shown: found.Shown}}
 	out.Gaps = service.Redact(t.Target, x.Gaps())
 	out.tick(duty.Pair, out.hasPlayed() && ctx.Err() == nil)
-	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
+	return out, errors.Join(err, clean(), reports.SaveSearch(turn.Dir, result))
 }
 
 // isAccountable is false for a place that a rule sets aside, such as a session.

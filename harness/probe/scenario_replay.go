@@ -15,7 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
-	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -72,7 +71,7 @@ func playScenario(ctx context.Context, turn Turn, lender run.Lender, o run.Optio
 	}
 	out.Run, out.afterFaults = &judged, struck
 	out.tickScenario(o.Scenario)
-	return out, reports.Save(turn.Dir, judged)
+	return out, verdict.Save(turn.Dir, judged)
 }
 
 // doubtful returns the violations that need a replay, and all questions. shared says that other stages have used the testbed.

@@ -86,8 +86,22 @@ func clearResult(dir string) error {
 	return nil
 }
 
-// saveResult writes test.json and the reports of the whole test.
-func saveResult(dir string, saved combined.Saved) error {
+// resultFolder takes the results of one test, one after the other.
+type resultFolder struct {
+	dir   string
+	paged map[[3]any]bool // the facts of the stages that have their page
+}
+
+// save writes test.json, the reports of the whole test, and the pages of the stages that have ended since.
+func (f *resultFolder) save(saved combined.Saved) error {
 	saved.Verdict = saved.Judge()
-	return errors.Join(saved.Save(dir), reports.Combined(saved.Result).Save(dir))
+	all := reports.Combined(saved.Result)
+	errs := []error{saved.Save(f.dir), all.Save(f.dir)}
+	for _, s := range saved.Stages {
+		if facts := [3]any{s.Orders, s.Crashes, s.Run}; !f.paged[facts] {
+			err := all.SaveStage(f.dir, s)
+			errs, f.paged[facts] = append(errs, err), err == nil
+		}
+	}
+	return errors.Join(errs...)
 }

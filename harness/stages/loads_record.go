@@ -93,8 +93,8 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 			loads, loaded = append(loads, load), append(loaded, load.Routes...)
 		}
 	}
-	if len(loaded) > 0 {
-		o.tell("The load goes to " + strings.Join(loaded, ", ") + ".")
+	if len(loaded) == 1 { // several get a table at the end
+		o.tell("The load goes to " + loaded[0] + ".")
 	}
 	return loads, missed, nil
 }

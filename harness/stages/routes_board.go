@@ -15,6 +15,7 @@ type board struct {
 	publish func(combined.Result) // takes the result of all routes after each change
 
 	inOtherShards int // routes that other shards test
+	notChosen     int // routes that --route or --shard leaves out
 
 	mu      sync.Mutex
 	routes  []combined.Route
@@ -71,7 +72,7 @@ func (b *board) join() combined.Result {
 	result := combined.Result{
 		Name: of.Name, Target: b.o.File, Accept: of.Accept, Budget: b.o.Time, Took: b.clock.took(), Depth: b.o.depth(),
 		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of), Routes: slices.Clone(b.routes),
-		InOtherShards: b.inOtherShards,
+		InOtherShards: b.inOtherShards, NotChosen: b.notChosen,
 	}
 	stages := 0
 	for _, own := range b.results {

@@ -49,6 +49,7 @@ func (l *routeLoop) run(ctx context.Context, publish func(combined.Result)) (res
 	s.source = sourceOf(s.o)
 	b := newBoard(s.o, l.clock, publish, chosen)
 	b.inOtherShards = inOtherShards
+	b.notChosen = len(slices.DeleteFunc(slices.Clone(all), func(r *route) bool { return r.NotTested != "" || slices.Contains(chosen, r) }))
 	var turns []*routeTurn
 	for _, file := range files {
 		turns = append(turns, &routeTurn{routeFile: file, newTest: l.newTest, oneLine: s.plan.shared.OneLine, board: b})

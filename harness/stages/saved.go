@@ -96,7 +96,7 @@ func (r Rejudged) SaveReports() error {
 	saved := r.Saved()
 	for i, s := range r.Stages {
 		saved.Verdict.Stages[i].Kind = r.saved.Verdict.Stages[i].Kind // a result that is missing now may come back
-		errs = append(errs, probe.SaveReports(s, r.folderOf(s)))
+		errs = append(errs, reports.Combined(r.Result).SaveStage(r.dir, s))
 	}
 	return errors.Join(append(errs, saved.Save(r.dir), reports.Combined(r.Result).Save(r.dir))...)
 }

@@ -66,9 +66,10 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	if err != nil {
 		return reports.Combined{}, err
 	}
-	save := func(saved combined.Saved) error { return saveResult(out, saved) }
-	sofar := saveInterim(ctx, save)
+	origin, folder := target.OriginOf(ctx, s.o.Target), resultFolder{dir: out, paged: map[[3]any]bool{}}
+	sofar := saveInterim(ctx, folder.save)
 	publish := func(r combined.Result) {
+		r.Origin = origin
 		on.pace.noteResult(r)
 		sofar.set(combined.Saved{Result: r, Source: s.source})
 	}
@@ -76,12 +77,12 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	var spent meter
 	result, failed := t.run(cost.Watch(s.openSummary(ctx), spent.add), clock, on, publish)
 	s.showSummary(ctx)
-	result.Cost = spent.total()
+	result.Cost, result.Origin = spent.total(), origin
 	if len(result.Judge().Findings) > 0 {
 		result.Guessed = guessesAbout(ctx, s.o.Target)
 	}
 	sofar.stop()
-	failed = errors.Join(failed, save(combined.Saved{Result: result, Source: s.source}), on.pool.Empty(ctx), awaitClosed(), on.postgres.Close())
+	failed = errors.Join(failed, folder.save(combined.Saved{Result: result, Source: s.source}), on.pool.Empty(ctx), awaitClosed(), on.postgres.Close())
 	return reports.Combined(result), s.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
 }
 

@@ -19,6 +19,7 @@ type crashPage struct {
 	Violated []schedule.CrashPoint
 	Faults   []crashFault
 	Steps    []crashStep
+	Untried  int // the cells of the overview without a crash point
 }
 
 // crashFault is one row of the overview, with a cell for each step; a nil cell was not tested.
@@ -54,6 +55,7 @@ func WriteCrashHTML(w io.Writer, result schedule.CrashResult) error {
 		p.Steps = append(p.Steps, s)
 	}
 	for i, point := range r.Points {
+		point.Story = model.FaultStory(r.Steps, point)
 		violated := len(point.Outcome.Violated) > 0
 		if violated {
 			p.Violated = append(p.Violated, point)
@@ -61,7 +63,7 @@ func WriteCrashHTML(w io.Writer, result schedule.CrashResult) error {
 		row := slices.IndexFunc(p.Faults, func(f crashFault) bool { return f.Name == point.Fault })
 		if row < 0 {
 			row = len(p.Faults)
-			p.Faults = append(p.Faults, crashFault{Name: point.Fault, Story: point.Story, Cells: make([]*schedule.CrashPoint, len(r.Steps))})
+			p.Faults = append(p.Faults, crashFault{Name: point.Fault, Story: r.Points[i].Story, Cells: make([]*schedule.CrashPoint, len(r.Steps))})
 		}
 		if n := point.Step - 1; n >= 0 && n < len(p.Steps) {
 			p.Faults[row].Cells[n] = &r.Points[i]
@@ -72,7 +74,11 @@ func WriteCrashHTML(w io.Writer, result schedule.CrashResult) error {
 			}
 		}
 	}
+	for _, f := range p.Faults {
+		p.Untried += len(slices.DeleteFunc(slices.Clone(f.Cells), func(c *schedule.CrashPoint) bool { return c != nil }))
+	}
 	p.PageHead = NewPageHead(strings.ToUpper(p.Lead.Word)+": "+r.Name+" – Idemstorm", Stylesheet)
+	p.Parent = r.Parent
 	if err := pages().ExecuteTemplate(w, "crashes", p); err != nil {
 		return fmt.Errorf("write HTML report: %w", err)
 	}

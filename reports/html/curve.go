@@ -207,7 +207,7 @@ func (c curve) Rows() []curveRow {
 		if i%max(every, 1) != 0 && i != len(sorted)-1 {
 			continue
 		}
-		row := curveRow{Percentile: wording.Percentile(q)}
+		row := curveRow{Percentile: wording.Percentile(wording.RoundTo(q, 1000*math.Pow(10, math.Floor(percentilePlace(q)))))}
 		for _, s := range c.Series {
 			value := wording.Dash
 			if i := slices.IndexFunc(s.Curve, func(p stats.Point) bool { return cmp.Compare(p.Q, q) == 0 }); i >= 0 {

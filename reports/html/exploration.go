@@ -37,6 +37,7 @@ func WriteExplorationHTML(w io.Writer, result schedule.Result) error {
 		p.Open = append(p.Open, fmt.Sprintf("schedules with more than %d preemptions were not tested; --preemptions -1 tests all", r.Preemptions))
 	}
 	p.PageHead = NewPageHead(strings.ToUpper(p.Lead.Word)+": "+r.Name+" – Idemstorm", Stylesheet)
+	p.Parent = r.Parent
 	if r.Schedule != nil {
 		p.Schedule = model.NewScheduleView(r.Schedule)
 	}

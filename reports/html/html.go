@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -38,7 +39,8 @@ var pageFuncs = template.FuncMap{
 	"looked": model.CountText, "lastlines": wording.LastLines, "remark": model.FindingNote,
 	"wordsof": contract.WordsOf, "delivered": model.IsDelivered, "settled": model.SettlementWord, "settlement": model.SettlementOf,
 	"offer": model.OfferText, "splitledger": model.SplitLedger, "accountstatus": accountStatus, "entrywhy": model.EntryWhy, "stagenames": model.StageNames,
-	"errorcount": model.ErrorCount,
+	"errorcount": model.ErrorCount, "outsidefaults": model.ErrorsOutsideFaults,
+	"commit": model.CommitText, "where": model.WhereToRun, "isolation": model.Isolation, "unusual": model.NetworkLines,
 	"whywarning": func() string { return model.WhyWarning },
 	"quotes":     func(text string) []string { return strings.Split(text, "`") }, "odd": func(i int) bool { return i%2 == 1 },
 	"username": model.UserName, "kindclass": kindClass, "rowstatus": model.RowStatus, "rowglyph": model.RowSymbol,
@@ -96,19 +98,33 @@ var Stylesheet = func() template.CSS {
 	return template.CSS(b)
 }()
 
+// Script is the only one of a page. It adds the button that copies a command, and a page is complete without it.
+//
+//go:embed templates/copy.js
+var Script template.JS
+
 // PageHead is the head of every page.
 type PageHead struct {
 	Title  string
 	Style  template.CSS
-	Policy string // content security policy: nothing but this style and data: images
+	Script template.JS
+	Policy string // content security policy: nothing but this style, this script and data: images
+	Parent string // the page of the suite or test that this one belongs to; "" for none
 }
 
-// NewPageHead allows the one style by its hash, so that injected markup could not even be styled.
+// OfTest reports whether the page is that of a stage. The report of its test has the command that repeats a finding.
+func (h PageHead) OfTest() bool { return path.Base(h.Parent) == model.HTMLFile }
+
+// NewPageHead allows the one style and the one script by their hashes, so that injected markup could not even be styled.
 func NewPageHead(title string, style template.CSS) PageHead {
-	hash := sha256.Sum256([]byte(style))
+	source := func(text string) string {
+		hash := sha256.Sum256([]byte(text))
+		return "'sha256-" + base64.StdEncoding.EncodeToString(hash[:]) + "'"
+	}
 	return PageHead{
-		Title: title, Style: style,
-		Policy: "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(hash[:]) + "'; img-src data:; base-uri 'none'; form-action 'none'",
+		Title: title, Style: style, Script: Script,
+		Policy: "default-src 'none'; style-src " + source(string(style)) + "; script-src " + source(string(Script)) +
+			"; img-src data:; base-uri 'none'; form-action 'none'",
 	}
 }
 
@@ -129,7 +145,6 @@ type reportPage struct {
 	Series, Rare []stats.Summary // of the latency table: the important ones, and the rest
 	Clipped      int64           // latencies that the histograms could not hold
 	Endpoints    []endpointRow
-	Routes       []model.RouteRow
 	Failures     model.FailureTable
 	Baseline     *model.BaselineTable
 }
@@ -153,6 +168,9 @@ func WriteWithBaseline(w io.Writer, run verdict.Run, b *model.Baseline) error {
 		Run:      r, First: first, Curves: curves(r), Timeline: NewTimeline(r), Losses: model.NewLossTable(r.Verdict.Losses, model.MostLostHTML),
 		Unjudged: model.NotJudged(r), Faults: model.FaultRows(r), Checks: model.FaultInvariants(r), Failures: model.NewFailureTable(r),
 	}
+	if p.Parent = r.Parent; p.OfTest() {
+		p.First.Reproduce = ""
+	}
 	if own := b.Of(run.Scenario); own != nil {
 		p.Baseline = new(model.NewBaselineTable(*own))
 		p.Timeline.compareWith(own.Runs[0].A.Run)
@@ -168,7 +186,7 @@ func WriteWithBaseline(w io.Writer, run verdict.Run, b *model.Baseline) error {
 		}
 	}
 	if len(r.Endpoints) > 1 {
-		p.Endpoints, p.Routes = endpointRows(r), model.RouteRows(r)
+		p.Endpoints = endpointRows(r)
 	}
 	for _, f := range model.SortFindings(model.Judged(r.Verdict.Findings)) {
 		p.Findings = append(p.Findings, findingView{Finding: f, Meaning: model.MeaningOf(r, f.Invariant)})

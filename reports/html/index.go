@@ -22,7 +22,6 @@ type indexPage struct {
 	PageHead
 	First    pageHeader
 	Items    []indexItem
-	Routes   []model.RouteRow
 	Baseline *model.BaselineTable
 }
 
@@ -44,7 +43,7 @@ func WriteIndexWithBaseline(w io.Writer, entries []Entry, b *model.Baseline) err
 		item := newIndexItem(e)
 		items, runs = append(items, item), append(runs, item.Run)
 	}
-	p := indexPage{First: newPageHeader(runs...), Items: items, Routes: model.RouteRows(runs...)}
+	p := indexPage{First: newPageHeader(runs...), Items: items}
 	if b != nil {
 		p.Baseline = new(model.NewBaselineTable(*b))
 	}

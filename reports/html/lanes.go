@@ -3,6 +3,7 @@ package html
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/reports/model"
@@ -110,9 +111,12 @@ func newFaultSpans(faults []model.Span, axis timeAxis, width float64) (bands []f
 	for i, f := range faults[:min(len(faults), mostBands)] {
 		x0, x1 := axis.At(f.FromNS), axis.At(f.UntilNS)
 		title := wording.CutMiddle("fault "+f.Title(), int((width-8)/glyphWidth))
+		if fits := x0+TextWidth(title) <= width-4 || x1-TextWidth(title) >= 4; !fits && f.Listed { // the legend has the rest
+			title, _, _ = strings.Cut(f.Title(), " ")
+		}
 		b := faultSpan{X: model.Pixels(x0), W: model.Pixels(max(x1-x0, 2)), TitleX: model.Pixels(x0 + 2), TitleY: model.Pixels(12 + i*bandLine), Anchor: "start", Title: title}
 		if x0+TextWidth(title) > width-4 {
-			b.TitleX, b.Anchor = model.Pixels(width-4), "end"
+			b.TitleX, b.Anchor = model.Pixels(min(width-4, max(x1, TextWidth(title)+4))), "end"
 		}
 		bands = append(bands, b)
 	}

@@ -11,8 +11,6 @@ func accountStatus(a result.Account) result.Status {
 		return result.Violated
 	case result.AccountQuestion:
 		return result.Inconclusive
-	case result.AccountCompared:
-		return result.Held
 	}
 	return result.NotJudged
 }

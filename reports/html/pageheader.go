@@ -3,6 +3,7 @@ package html
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
@@ -24,6 +25,8 @@ type pageHeader struct {
 	Reasons     []string // why something could not be checked, or which limit was missed
 	Coverage    []string // what was assumed or not checked
 	Reproduce   string
+	Origin      verdict.Origin
+	Routes      []model.RouteRow
 	Suite       string // the way from the page to the folder of its suite
 	Tiles       []keyFigure
 }
@@ -32,6 +35,11 @@ type pageHeader struct {
 type keyFigure struct {
 	Value, Name string
 	Bad         bool
+}
+
+func countOf(n int64, one, many string) keyFigure {
+	count, name, _ := strings.Cut(wording.Plural(n, one, many), " ")
+	return keyFigure{Value: count, Name: name}
 }
 
 // newPageHeader expects runs whose strings are safe to show.
@@ -43,6 +51,9 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 	exit := verdict.Exit(verdicts)
 	s := pageHeader{Exit: exit, Word: model.ExitWord(exit, verdicts...), Glyph: wording.ExitGlyphs[exit], Title: wording.Capitalize(model.ExitMeaning(exit, verdicts...)), Mistakes: model.GroupByMistake(runs...)}
 	s.Coverage = model.CoverageOfRuns(runs...)
+	if s.Routes = model.RouteRows(runs...); len(runs) > 0 {
+		s.Origin = runs[0].Origin
+	}
 	s.Words = contract.WordsOf(len(runs) > 0 && runs[0].Consumer)
 	passed := 0
 	var keys, requests int64
@@ -79,16 +90,25 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 		}
 	} else {
 		s.About = wording.Plural(int64(len(runs)), "scenario", "scenarios")
+		if len(s.Routes) > 0 {
+			s.About += " on " + wording.CountOf(len(s.Routes), "route", "routes")
+		}
 		s.Tiles = append(s.Tiles, keyFigure{fmt.Sprintf("%d of %d", passed, len(runs)), "scenarios passed", passed < len(runs)})
 	}
-	s.Tiles = append(s.Tiles, keyFigure{wording.Count(keys), "keys", false}, keyFigure{wording.Count(requests), s.Words.Attempts, false})
+	s.Tiles = append(s.Tiles, countOf(keys, "key", "keys"), countOf(requests, s.Words.Attempt, s.Words.Attempts))
 	if g := model.GatedLatency(runs...); g != nil {
 		name := g.Name + ", limit " + wording.Duration(g.Limit)
 		s.Tiles = append(s.Tiles, keyFigure{model.GateValue(*g), name, g.Status == result.Violated})
 	}
 	if len(runs) == 1 {
-		if n := len(runs[0].Windows); n > 0 {
-			s.Tiles = append(s.Tiles, keyFigure{wording.Count(int64(n)), "faults", false})
+		if n := int64(len(runs[0].Windows)); n > 0 {
+			s.Tiles = append(s.Tiles, countOf(n, "fault", "faults"))
+		}
+		for _, f := range runs[0].Verdict.Findings {
+			if f.FailedOpen > 0 {
+				const allowed = " ran twice, as fail-open allows"
+				s.Tiles = append(s.Tiles, countOf(f.FailedOpen, "key"+allowed, "keys"+allowed))
+			}
 		}
 		if losses := runs[0].Verdict.Losses; losses != nil {
 			s.Tiles = append(s.Tiles, keyFigure{wording.Count(int64(len(losses.Orders))), "lost orders, which the scenario allows", false})
@@ -101,7 +121,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 			s.Tiles = append(s.Tiles, keyFigure{wording.Duration(p99.Value), name, false})
 		}
 		if n := model.NewFailureTable(runs[0]).ErrorCount; n > 0 {
-			s.Tiles = append(s.Tiles, keyFigure{wording.Count(n), "errors", false})
+			s.Tiles = append(s.Tiles, countOf(n, "error", "errors"))
 		}
 		if b := model.FirstBreak(runs[0].Verdict.Gates); b != nil {
 			s.Tiles = append(s.Tiles, keyFigure{model.BreakRates(*b), "where a limit broke", true})

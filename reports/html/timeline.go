@@ -31,9 +31,10 @@ var outcomes = []struct {
 	label, fill string
 	answers     []string
 }{
-	{"executed", "fill-fresh", []string{"fresh", "done"}},
+	{"executed", "fill-fresh", []string{"fresh"}},
+	{"succeeded", "fill-fresh", []string{"done"}}, // the service does not mark its replays
 	{"replayed", "fill-replay", []string{"replay"}},
-	{"refused", "fill-refused", []string{"in-flight", "try-again", "previous-failed", "stale", "mismatch", "malformed", "gated", "rejected"}},
+	{"refused", "fill-refused", []string{"in-flight", "try-again", "previous-failed", "stale", "mismatch", "malformed", "gated", "rejected", "refused"}},
 	{"rate limit (429)", "fill-limited", []string{"rate-limited"}},
 	{"failed (5xx)", "fill-failed", []string{"failed", "store-down"}},
 	{"no answer", "fill-lost", []string{"lost", "unsent", "cut"}},

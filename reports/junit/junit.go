@@ -59,7 +59,7 @@ type (
 
 // WriteJUnit writes one test suite per run, with one test case per invariant, one per gate, and one for the validity of the run
 // itself, so that a run in doubt does not pass. A violation is a failure with the counterexamples as its text, an inconclusive invariant is
-// an error, and one that was not judged is skipped. The validity case has the time of the whole run.
+// an error, and one that needs another line in the target file is skipped. One that cannot apply is left out. The validity case has the time of the whole run.
 func WriteJUnit(w io.Writer, runs ...verdict.Run) error {
 	all := junitSuites{Name: "idemstorm"}
 	var took time.Duration
@@ -87,7 +87,9 @@ func WriteJUnit(w io.Writer, runs ...verdict.Run) error {
 		}
 		s.add(r, "validity of the run", valid, r.Took)
 		for _, f := range r.Verdict.Findings {
-			s.add(r, f.Invariant, findingResult(r, f), 0)
+			if f.Status != result.NotJudged || f.Addable {
+				s.add(r, f.Invariant, findingResult(r, f), 0)
+			}
 		}
 		for _, g := range r.Verdict.Gates {
 			s.add(r, "gate: "+g.Name, outcome{g.Status, wording.Sentence("; ", model.GateSentence(g), g.Why), ""}, 0)

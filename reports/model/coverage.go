@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
@@ -19,8 +20,14 @@ func Coverage(assumed, notChecked []string) (lines []string) {
 	return lines
 }
 
-// NetworkLines says whether the service was sealed, if the result knows that.
-func NetworkLines(n verdict.Network) (lines []string) {
+// NetworkLines is Isolation without what holds for nearly each test: a whole seal, and a copy of all files.
+func NetworkLines(n verdict.Network) []string {
+	usual := Isolation(verdict.Network{Sealed: true, View: true})
+	return slices.DeleteFunc(Isolation(n), func(line string) bool { return slices.Contains(usual, line) })
+}
+
+// Isolation says whether the service was sealed and its files were protected, if the result knows that.
+func Isolation(n verdict.Network) (lines []string) {
 	if line := n.String(); line != "" {
 		lines = append(lines, line)
 	}

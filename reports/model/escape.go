@@ -18,6 +18,7 @@ const Longest = 2000
 // become escapes, so that a key cannot move a terminal's cursor, turn a line's direction or break an XML parser. Very
 // long strings are cut and say so. Bodies stay as they are, and are escaped where they are shown.
 func EscapeRun(r verdict.Run) verdict.Run {
+	r.Reproduce = r.Origin.Command(r.Reproduce)
 	return withoutHTTP(escapeValue(reflect.ValueOf(r), EscapeLine).Interface().(verdict.Run))
 }
 

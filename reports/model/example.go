@@ -168,7 +168,7 @@ func Spans(events []history.Fault) []Span {
 
 // Title names a fault and what it struck.
 func (s Span) Title() string {
-	return wording.Sentence(" ", faultNumber(s.ID), wording.Sentence(" on ", s.Name, s.On))
+	return wording.Sentence(" ", faultNumber(s.ID), wording.Sentence(" on ", s.Name, struckPart(s.On)))
 }
 
 // label is the result of an attempt, as the client saw it.

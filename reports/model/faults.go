@@ -1,23 +1,56 @@
 package model
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/reports/wording"
 )
 
 // FaultRow is one line of the faults table as every format shows it.
-type FaultRow struct{ verdict.Window }
+type FaultRow struct {
+	verdict.Window
+	Story string // what it does, in a sentence
+}
 
 func FaultRows(r verdict.Run) []FaultRow {
 	var rows []FaultRow
 	for _, w := range r.Windows {
-		rows = append(rows, FaultRow{w})
+		row := FaultRow{Window: w}
+		if i := slices.IndexFunc(r.Faults, func(f history.Fault) bool { return f.ID == w.Fault }); i >= 0 {
+			row.Story = wording.Capitalize(r.Faults[i].Info)
+		}
+		rows = append(rows, row)
 	}
 	return rows
+}
+
+// ErrorCount is a dash for an older run.
+func (f FaultRow) ErrorCount() string { return known(f.Window.Errors) }
+
+// ErrorsOutsideFaults is what the errors of the faults leave of all errors.
+func ErrorsOutsideFaults(r verdict.Run) string {
+	rest := NewFailureTable(r).ErrorCount
+	for _, w := range r.Windows {
+		if w.Errors == nil {
+			return wording.Dash
+		}
+		rest -= *w.Errors
+	}
+	return wording.Count(rest)
+}
+
+// struckPart words the paths of a fault on both the key store and the database.
+func struckPart(on string) string {
+	if rest, isBoth := strings.CutPrefix(on+" ", "both "); isBoth && !strings.HasPrefix(rest, "paths") {
+		return strings.TrimSpace("store and database " + rest)
+	}
+	return on
 }
 
 // Number identifies a fault in tables and on the timeline.
@@ -26,7 +59,7 @@ func (f FaultRow) Number() string { return faultNumber(f.Fault) }
 func faultNumber(id int) string { return "#" + strconv.Itoa(id) }
 
 // Title names the fault and what it strikes.
-func (f FaultRow) Title() string { return wording.Sentence(" on ", f.Kind, f.On) }
+func (f FaultRow) Title() string { return wording.Sentence(" on ", f.Kind, struckPart(f.On)) }
 
 // From is when the fault began.
 func (f FaultRow) From() string { return wording.Duration(time.Duration(f.FromNS)) }

@@ -291,11 +291,12 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 			continue
 		}
 		f, c := OutcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
+		p.SQL = struckStep(r.Steps, p)
 		step := CrashText(p.Kind, p.SQL)
 		if p.Kind == schedule.Commit { // a statement outside a transaction has two steps
 			step = wording.Sentence(" of ", "the commit", CrashText("", p.SQL))
 		}
-		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
+		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), FaultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.Explanation(), c.Places, f.mistake+c.Advice
 		f.overtaken = p.Fault == schedule.SlowStep
 		at := slices.IndexFunc(list, func(g Finding) bool {
@@ -309,6 +310,15 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 		}
 	}
 	return addAfterwards(list, r.Afterwards, r.Command, w)
+}
+
+// struckStep is the step of a crash point as its cause quotes it. A command such as SET idem:KEY has another key in each trial.
+func struckStep(steps []schedule.Step, p schedule.CrashPoint) string {
+	verb, _, _ := strings.Cut(p.SQL, " ")
+	if n := p.Step - 1; n >= 0 && n < len(steps) && !steps[n].Store.Traits().SQL && strings.HasPrefix(steps[n].SQL, verb+" ") {
+		return steps[n].SQL
+	}
+	return p.SQL
 }
 
 // AsFinding is the mistake as a test tells it.

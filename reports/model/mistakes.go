@@ -248,19 +248,6 @@ func (m Mistake) Examples() (list []Example) {
 	return list
 }
 
-// Explore is the command that finds the order of SQL statements behind a double execution; "" if it may need a fault, or a server that idemstorm cannot start.
-func (m Mistake) Explore() string {
-	switch {
-	case m.Finding.Invariant != "at-most-once", m.Explored() != nil:
-		return ""
-	case m.Run.Variant != "":
-		return "idemstorm explore --variant " + m.Run.Variant + " --out runs/explored"
-	case m.Run.Target != "" && m.Run.Processes > 0 && len(m.Run.Faults) == 0 && !strings.ContainsAny(m.Run.Target, " '\"$`\\"):
-		return "idemstorm explore " + m.Run.Target
-	}
-	return ""
-}
-
 // ToldMost is the number of answers and of rows that are shown side by side.
 const ToldMost = 6
 

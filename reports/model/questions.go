@@ -50,6 +50,43 @@ func (g QuestionGroup) Subject() string {
 	return cmp.Or(StageNames(g.Places), g.Owner, g.Place)
 }
 
+// asked words each kind of question as one. %s is its subject.
+var asked = map[result.QuestionKind]string{
+	result.AmbiguousPlace:    "Is the change of %s a part of the work, or only bookkeeping?",
+	result.LateWork:          "Is the late change of %s work of the request?",
+	result.UnnamedConnection: "What does the service use %s for?",
+	result.UndeclaredAnswer:  "What does this answer of the service mean?",
+	result.UndeclaredCall:    "How does %s answer, and may a call there be repeated?",
+	result.Repeating:         "May these routes do their work again when a client repeats them?",
+	result.UntestedRoute:     "Can these routes get a request that works, or do they need no test?",
+	result.OpenDuty:          "Can you remove what has stopped this trial, or do you need no verdict on it?",
+	result.InFlow:            "May these steps do the same work, or come in any order?",
+	result.NarrowKey:         "Is this number unique for all senders?",
+	result.FailsOpen:         "May this route work on while its key store is away?",
+}
+
+// Heading is the question itself; "" for a remark that nobody can answer.
+func (g QuestionGroup) Heading() string {
+	if text := asked[g.Kind]; text != "" {
+		return strings.Replace(text, "%s", cmp.Or(g.Subject(), "this place"), 1)
+	}
+	if len(g.Fixes) > 0 {
+		return "Which of these holds for your service?"
+	}
+	return ""
+}
+
+// WayToVerdict is the choice beside lines that only waive a check; "" if a line leads to a verdict itself.
+func (g QuestionGroup) WayToVerdict() string {
+	if len(g.Fixes) == 0 || slices.ContainsFunc(g.Fixes, func(f result.Fix) bool { return f.Field != result.FieldUntested }) {
+		return ""
+	}
+	return "remove the cause that is named above, and test again"
+}
+
+// TargetFile is the file that takes the answers.
+func (v Test) TargetFile() string { return cmp.Or(v.Origin.Relative(v.Target), "the target file") }
+
 func Recommends(q combined.Question) bool {
 	return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return f.Recommended })
 }
@@ -104,7 +141,8 @@ func (v Test) NextStep() *nextStep {
 		return slices.ContainsFunc(q.Fixes, func(f result.Fix) bool { return f.Recommended && f.Declares() })
 	}
 	needsChoice := anyQuestion(func(q combined.Question) bool { return len(q.Fixes) > 0 && !Recommends(q) })
-	test, accept := "idemstorm test "+shellescape.Quote(v.Target), "idemstorm check --accept "+shellescape.Quote(v.dir)
+	dir := shellescape.Quote(v.Origin.Relative(v.dir))
+	test, accept := v.Origin.Command("idemstorm test "+shellescape.Quote(v.Target)), "idemstorm check --accept "+dir
 	switch {
 	case v.Rejudged && anyQuestion(Recommends) && !anyQuestion(decidable):
 		return &nextStep{"With the recommended lines in the target file, test again", test}
@@ -113,7 +151,7 @@ func (v Test) NextStep() *nextStep {
 	case anyQuestion(Recommends):
 		return &nextStep{"To accept the recommended lines", accept}
 	case needsChoice && len(v.NotRun) == 0 && !anyQuestion(mayNeedNewTest):
-		return &nextStep{"After you have answered in the target file", "idemstorm check " + shellescape.Quote(v.dir)}
+		return &nextStep{"After you have answered in the target file", "idemstorm check " + dir}
 	case needsChoice:
 		return &nextStep{"After you have answered in the target file", test}
 	case len(v.Pending) > 0:

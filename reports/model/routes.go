@@ -61,13 +61,13 @@ type routeCell struct {
 
 // KindsOfStages are the columns of the table of routes, with the words for their findings. Any other stage makes faults.
 var KindsOfStages = []struct {
-	Column, when string
-	stages       []string
+	Column, head, when string // head stands above the column on a page
+	stages             []string
 }{
-	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair", "timers"}},
-	{"retries", "a retry", []string{"check", "answers", "variations", "mismatch"}},
-	{"crashes", "a failure, then a retry", nil},
-	{"pairs", "two different requests", []string{"compete", "flow"}},
+	{"races", "duplicates at once", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair", "timers"}},
+	{"retries", "a retry", "a retry", []string{"check", "answers", "variations", "mismatch"}},
+	{"crashes", "a failure, then a retry", "a failure, then a retry", nil},
+	{"pairs", "different requests at once", "two different requests", []string{"compete", "flow"}},
 }
 
 const kindRetries, kindCrashes = 1, 2
@@ -135,7 +135,7 @@ func NewRoutes(result combined.Result, dir string) Routes {
 		}
 	}
 	for _, kind := range KindsOfStages {
-		v.Kinds = append(v.Kinds, kind.Column)
+		v.Kinds = append(v.Kinds, kind.head)
 	}
 	for i, route := range result.Routes {
 		line := Route{Route: v.Routes[i], Status: judged.Routes[i].Status}
@@ -252,6 +252,20 @@ func (l Route) NewCells() []routeCell {
 	l.markWarnings(cells)
 	l.markUnfinished(cells)
 	return cells
+}
+
+// Scope says how many of the routes were tested, such as "2 of 15 routes".
+func (v Routes) Scope() string {
+	tested := len(slices.DeleteFunc(slices.Clone(v.Lines), func(l Route) bool { return l.Own == nil }))
+	return fmt.Sprintf("%d of %s tested", tested, wording.CountOf(len(v.Lines)+v.NotChosen, "route", "routes"))
+}
+
+// Word is the verdict of the route.
+func (l Route) Word() string {
+	if l.Own == nil {
+		return standingWords[untested]
+	}
+	return wording.StatusWords[l.Status]
 }
 
 // counts is the result in one line, such as "2 routes failed, 7 passed".

@@ -75,8 +75,8 @@ func LeftBehind(o schedule.Outcome) string {
 	return o.Left()
 }
 
-// faultStory says what a fault does, with the name of the store that it has struck.
-func faultStory(steps []schedule.Step, p schedule.CrashPoint) string {
+// FaultStory says what a fault does, with the name of the store that it has struck.
+func FaultStory(steps []schedule.Step, p schedule.CrashPoint) string {
 	story := cmp.Or(p.Story, p.Fault)
 	if p.Step >= 1 && p.Step <= len(steps) && steps[p.Step-1].Role == schedule.Delivers {
 		if steps[p.Step-1].Writes && p.Fault == "kill-server" { // a broker that expects no acknowledgement has let it go

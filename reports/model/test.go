@@ -65,10 +65,18 @@ type StageRow struct {
 
 // Page is that of the stage, from the folder of the test; "" if it has none.
 func (r StageRow) Page() string {
-	if r.Orders == nil && r.Crashes == nil && r.Run == nil {
+	if !HasPage(r.Stage) {
 		return ""
 	}
 	return path.Join(r.folder, r.Name, HTMLFile)
+}
+
+// HasPage reports whether a stage has more to show than its row. A search that has found nothing has only its count.
+func HasPage(s combined.Stage) bool {
+	if r := s.Orders; r != nil {
+		return r.Violating+len(r.Afterwards)+len(r.Open) > 0
+	}
+	return s.Crashes != nil || s.Run != nil
 }
 
 // judgeTest begins the view of a test that is saved in dir: all but its stages and questions.
@@ -95,6 +103,9 @@ func NewTest(r combined.Result, dir, folder string) Test {
 	var runs []verdict.Run
 	for i, s := range v.Stages {
 		row := newJudgedRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
+		for n := range row.Findings {
+			row.Findings[n].Reproduce = v.Origin.Command(row.Findings[n].Reproduce)
+		}
 		v.Rows = append(v.Rows, row)
 		for _, f := range row.Findings {
 			f.Rival = cmp.Or(f.Rival, f.rivalOf(v.Request))
@@ -167,12 +178,18 @@ func (v Test) DepthLine() string {
 	case v.Depth == combined.Short && slices.ContainsFunc(v.Stages, hasDeeperOrders):
 		return "This was the short test. A race had too many orders, so it tried those that interrupt a request once. " +
 			"--thorough adds deeper races, and all storms, outages and crash points."
-	case v.Depth == combined.Short:
+	case v.Depth == combined.Short && !v.ByRoute: // the brief summary would have it after each pass
 		return "This was the short test. --thorough adds all storms, outages and crash points."
 	case v.Depth == combined.Thorough:
 		return "This was the thorough test."
 	}
 	return ""
+}
+
+// Shorten leaves out what the brief summary would say after each pass.
+func (v *Test) Shorten() {
+	v.ByRoute = true
+	v.MoreTime = wording.Sentence(" ", v.DepthLine(), v.moreTime(false))
 }
 
 // UntestedLine names the endpoints for which the verdict does not hold. It is "" if there are none.

@@ -93,9 +93,21 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 
 	p.loadOfRoutes(runs)
-	p.gatesOf(runs)
+	if slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() != verdict.ExitHeld }) { // a pass needs only its lines
+		p.gatesOf(runs)
+		p.passedChecks(runs)
+	}
+	if list := model.NotJudged(runs...); len(list) <= explained {
+		p.notJudged(runs)
+	} else {
+		p.paragraph(faint, "Not checked: ", optionalChecks(list))
+	}
+	p.Coverage(runs)
+	return p.write(w)
+}
 
-	// An invariant has passed if it held in one run, and was neither violated nor left open in any.
+// passedChecks names each invariant that held in one run, and was neither violated nor left open in any.
+func (p *Printer) passedChecks(runs []verdict.Run) {
 	var held, others []string
 	for _, run := range runs {
 		for _, f := range run.Verdict.Findings {
@@ -110,13 +122,6 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	held = slices.DeleteFunc(held, func(invariant string) bool { return slices.Contains(others, invariant) })
 	p.Line("")
 	p.paragraph(plain, "Passed: ", cmp.Or(strings.Join(held, ", "), "nothing"))
-	if list := model.NotJudged(runs...); len(list) <= explained {
-		p.notJudged(runs)
-	} else {
-		p.paragraph(faint, "Not checked: ", optionalChecks(list))
-	}
-	p.Coverage(runs)
-	return p.write(w)
 }
 
 // loadOfRoutes prints a row for each route.

@@ -81,7 +81,7 @@ func WriteTest(w io.Writer, t Terminal, c combined.Result, report string, byRout
 	}
 	if len(c.Routes) > 0 {
 		v := model.NewRoutes(c, dir)
-		if byRoute {
+		if v.ByRoute = byRoute; byRoute {
 			v.KeepOwnLimits()
 		} else {
 			printStages(v, p)
@@ -89,8 +89,8 @@ func WriteTest(w io.Writer, t Terminal, c combined.Result, report string, byRout
 		p.Text.WriteString(routesSummary(v, t, headline(v.Test, took), "Report: "+report))
 	} else {
 		v := model.NewTest(c, dir, "")
-		v.ByRoute = byRoute
 		if byRoute {
+			v.Shorten()
 			v.KeepOwnLimits()
 		}
 		p.Text.WriteString(testSummary(v, t, headline(v, took), "Report: "+report))
@@ -165,7 +165,11 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	if more := len(v.Unnamed) - mostUnnamed; more > 0 {
 		end.Line("The report has " + wording.CountOf(more, "more such connection.", "more such connections."))
 	}
-	for _, line := range model.NetworkLines(v.Network) {
+	isolation := model.Isolation
+	if v.ByRoute {
+		isolation = model.NetworkLines
+	}
+	for _, line := range isolation(v.Network) {
 		if v.Network.Command == "" { // a command must stay whole
 			line = wording.Cut(line, 3*end.Width)
 		}

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemstorm" tests="12" failures="1" errors="0" skipped="3" time="8.214">
-  <testsuite name="duplicate-key-race" tests="12" failures="1" errors="0" skipped="3" time="8.214" timestamp="2026-03-14T15:09:26">
+<testsuites name="idemstorm" tests="10" failures="1" errors="0" skipped="1" time="8.214">
+  <testsuite name="duplicate-key-race" tests="10" failures="1" errors="0" skipped="1" time="8.214" timestamp="2026-03-14T15:09:26">
     <properties>
       <property name="seed" value="42"></property>
       <property name="reproduce" value="idemstorm run duplicate-key-race --seed 42 --replicas 2"></property>
@@ -15,12 +15,6 @@
     <testcase name="replay-fidelity" classname="idemstorm.duplicate-key-race" time="0.000"></testcase>
     <testcase name="legal-transitions" classname="idemstorm.duplicate-key-race" time="0.000"></testcase>
     <testcase name="money-conserved" classname="idemstorm.duplicate-key-race" time="0.000"></testcase>
-    <testcase name="fail-open" classname="idemstorm.duplicate-key-race" time="0.000">
-      <skipped message="no outage in this scenario"></skipped>
-    </testcase>
-    <testcase name="erasure" classname="idemstorm.duplicate-key-race" time="0.000">
-      <skipped message="nobody was erased"></skipped>
-    </testcase>
     <testcase name="gate: order fresh response p99" classname="idemstorm.duplicate-key-race" time="0.000">
       <failure message="order fresh response p99 is 12.0 ms (95 % interval 10.8 ms to 14.5 ms, 6,400 samples), the limit is 10.0 ms" type="violated"></failure>
     </testcase>

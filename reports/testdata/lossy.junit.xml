@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemstorm" tests="9" failures="0" errors="0" skipped="2" time="8.214">
-  <testsuite name="failover-async" tests="9" failures="0" errors="0" skipped="2" time="8.214" timestamp="2026-03-14T15:09:26">
+<testsuites name="idemstorm" tests="7" failures="0" errors="0" skipped="0" time="8.214">
+  <testsuite name="failover-async" tests="7" failures="0" errors="0" skipped="0" time="8.214" timestamp="2026-03-14T15:09:26">
     <properties>
       <property name="seed" value="42"></property>
       <property name="reproduce" value="idemstorm run duplicate-key-race --seed 42 --replicas 2"></property>
@@ -16,11 +16,5 @@
     <testcase name="replay-fidelity" classname="idemstorm.failover-async" time="0.000"></testcase>
     <testcase name="legal-transitions" classname="idemstorm.failover-async" time="0.000"></testcase>
     <testcase name="money-conserved" classname="idemstorm.failover-async" time="0.000"></testcase>
-    <testcase name="fail-open" classname="idemstorm.failover-async" time="0.000">
-      <skipped message="no outage in this scenario"></skipped>
-    </testcase>
-    <testcase name="erasure" classname="idemstorm.failover-async" time="0.000">
-      <skipped message="nobody was erased"></skipped>
-    </testcase>
   </testsuite>
 </testsuites>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemstorm" tests="10" failures="2" errors="2" skipped="2" time="8.214">
-  <testsuite name="&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" tests="10" failures="2" errors="2" skipped="2" time="8.214" timestamp="2026-03-14T15:09:26">
+<testsuites name="idemstorm" tests="8" failures="2" errors="2" skipped="0" time="8.214">
+  <testsuite name="&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" tests="8" failures="2" errors="2" skipped="0" time="8.214" timestamp="2026-03-14T15:09:26">
     <properties>
       <property name="seed" value="42"></property>
       <property name="reproduce" value="idemstorm run &#39;a b&#39; \\ &lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend"></property>
@@ -20,12 +20,6 @@
     <testcase name="legal-transitions" classname="idemstorm.&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" time="0.000"></testcase>
     <testcase name="money-conserved" classname="idemstorm.&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" time="0.000">
       <failure message="Account 7 holds 2,100.00 less than its orders that were acknowledged once account for." type="violated">&#xA;  Account 7 holds 2,100.00 less than its orders that were acknowledged once account for.&#xA;  expected  cash 997,900.00&#xA;  seen      cash 995,800.00&#xA;  scope     user 7&#xA;  rows of accounts:&#xA;    id  cash_balance&#xA;    7   995800.00&#xA;&#xA;reproduce: idemstorm run &#39;a b&#39; \\ \&#xA;             &lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend&#xA;</failure>
-    </testcase>
-    <testcase name="fail-open" classname="idemstorm.&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" time="0.000">
-      <skipped message="no outage in this scenario"></skipped>
-    </testcase>
-    <testcase name="erasure" classname="idemstorm.&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" time="0.000">
-      <skipped message="nobody was erased"></skipped>
     </testcase>
     <testcase name="gate: &lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" classname="idemstorm.&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" time="0.000">
       <error message="&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend is – (95 % interval –, 0 samples), the limit is 0; &lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;]]&gt;&amp;amp;|`*_[a](javascript:x)&#34;\x00\x07\x1b[31m\u202e\ufeff\xff\x0d\nend" type="inconclusive"></error>

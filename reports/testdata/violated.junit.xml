@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemstorm" tests="9" failures="2" errors="0" skipped="2" time="8.214">
-  <testsuite name="duplicate-key-race" tests="9" failures="2" errors="0" skipped="2" time="8.214" timestamp="2026-03-14T15:09:26">
+<testsuites name="idemstorm" tests="7" failures="2" errors="0" skipped="0" time="8.214">
+  <testsuite name="duplicate-key-race" tests="7" failures="2" errors="0" skipped="0" time="8.214" timestamp="2026-03-14T15:09:26">
     <properties>
       <property name="seed" value="42"></property>
       <property name="reproduce" value="idemstorm run duplicate-key-race --variant select-then-insert --seed 42 --replicas 2 --out /tmp/idemstorm-42"></property>
@@ -18,12 +18,6 @@
     <testcase name="legal-transitions" classname="idemstorm.duplicate-key-race" time="0.000"></testcase>
     <testcase name="money-conserved" classname="idemstorm.duplicate-key-race" time="0.000">
       <failure message="Account 7 holds 2,100.00 less than its orders that were acknowledged once account for." type="violated">&#xA;  Account 7 holds 2,100.00 less than its orders that were acknowledged once account for.&#xA;  expected  cash 997,900.00&#xA;  seen      cash 995,800.00&#xA;  scope     user 7&#xA;  rows of accounts:&#xA;    id  cash_balance&#xA;    7   995800.00&#xA;&#xA;reproduce: idemstorm run duplicate-key-race --variant select-then-insert --seed 42 --replicas 2 --out \&#xA;             /tmp/idemstorm-42&#xA;</failure>
-    </testcase>
-    <testcase name="fail-open" classname="idemstorm.duplicate-key-race" time="0.000">
-      <skipped message="no outage in this scenario"></skipped>
-    </testcase>
-    <testcase name="erasure" classname="idemstorm.duplicate-key-race" time="0.000">
-      <skipped message="nobody was erased"></skipped>
     </testcase>
   </testsuite>
 </testsuites>

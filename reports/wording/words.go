@@ -8,6 +8,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
@@ -171,14 +173,14 @@ func CutCounted(s string, n int) string {
 	return fmt.Sprintf("%s… (%s characters)", string(r[:n]), Count(int64(len(r))))
 }
 
-// CutMiddle keeps both ends of a long name within n runes, since keys differ at either end.
+// CutMiddle keeps both ends of a long name within n columns, since keys differ at either end.
 func CutMiddle(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n {
+	width := ansi.StringWidth(s)
+	if width <= n {
 		return s
 	}
-	head := (n - 1) / 2
-	return string(r[:head]) + "…" + string(r[len(r)-(n-1-head):])
+	head := max(0, n-1) / 2
+	return ansi.Truncate(s, head, "") + "…" + ansi.TruncateLeft(s, width-(n-1-head), "")
 }
 
 // Sentence puts the parts that are not empty together.

@@ -19,9 +19,9 @@ func TestACurlLineFindsARace(t *testing.T) {
 func TestAScenarioPassesTheBundledServerAndWritesItsReport(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	expect(t, dir, []string{"run", "race", "--seed", "1", "--out", "out"}, 0, `✓ race +passed`, `Passed: at-most-once`)
+	expect(t, dir, []string{"run", "race", "--seed", "1", "--out", "out"}, 0, `✓ race +passed`)
 	page, err := os.ReadFile(filepath.Join(dir, "out", "race", "report.html"))
-	if err != nil || !bytes.Contains(page, []byte("PASSED")) {
+	if err != nil || !bytes.Contains(page, []byte("PASSED")) || !bytes.Contains(page, []byte("at-most-once")) {
 		t.Errorf("the report does not say that the run has passed: %v", err)
 	}
 }

@@ -38,7 +38,7 @@ func New(commands []string) Manual {
 
 // manualFiles lists the pages, beginning with the guides.
 func manualFiles() (files []string) {
-	for _, pattern := range []string{"guides/*", "reference/*", "schema/*", "results/*", "*.md", "internals/*"} {
+	for _, pattern := range []string{"guides/*", "reference/*", "schema/*", "*.md"} {
 		matches, _ := fs.Glob(docs.Pages, pattern) // the patterns are valid
 		files = append(files, matches...)
 	}
@@ -79,6 +79,9 @@ func (m Manual) page(file string) string {
 	text, _ := docs.Pages.ReadFile(file) // manualFiles has listed it
 	if path.Ext(file) != ".md" {
 		return string(text)
+	}
+	if table := tables[file]; table != nil {
+		text = append(text, table()...)
 	}
 	return relativeLink.ReplaceAllStringFunc(string(text), func(link string) string {
 		parts := relativeLink.FindStringSubmatch(link)

@@ -12,7 +12,7 @@ import (
 
 // The track record is generated. Generate it again after a change of a variant.
 func TestTheTrackRecordIsNotStale(t *testing.T) {
-	data, err := os.ReadFile("../../../docs/results/track-record.md")
+	data, err := os.ReadFile("../../../cmd/bench/results/track-record.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,7 +22,7 @@ func TestTheTrackRecordIsNotStale(t *testing.T) {
 	}
 	for invariant, n := range variants {
 		if line := fmt.Sprintf("\n| %s | %d |", invariant, n); !strings.Contains(string(data), line) {
-			t.Errorf("docs/results/track-record.md lacks %q; generate it again with the command that it names", line)
+			t.Errorf("cmd/bench/results/track-record.md lacks %q; generate it again with the command that it names", line)
 		}
 	}
 }

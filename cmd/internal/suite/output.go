@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/cmd/internal/console"
@@ -25,7 +26,8 @@ type output struct {
 	dir      string
 	show     *progress.Progress
 	events   *eventLines // nil without --json
-	baseline *baseline   // nil without --baseline
+	origin   verdict.Origin
+	baseline *baseline // nil without --baseline
 }
 
 // newOutput sends progress to stderr, and results to stdout.
@@ -50,7 +52,14 @@ func (o *output) progress(name string) run.Progress {
 // scenario saves the reports of one run and prints its result.
 func (o *output) scenario(run verdict.Run) error {
 	dir := filepath.Join(o.dir, run.Scenario)
+	run = o.inSuite(run)
 	return errors.Join(reports.Save(dir, run), o.print(run, dir))
+}
+
+// inSuite adds what all runs of the command have in common.
+func (o *output) inSuite(run verdict.Run) verdict.Run {
+	run.Origin, run.Parent = o.origin, "../"+model.IndexFile
+	return run
 }
 
 func (o *output) print(run verdict.Run, dir string) error {
@@ -74,8 +83,10 @@ func (o *output) finish(runs []verdict.Run) error {
 		return nil
 	}
 	var entries []html.Entry
-	for _, run := range runs {
-		entries = append(entries, html.Entry{Dir: run.Scenario, Run: run})
+	runs = slices.Clone(runs)
+	for i, run := range runs {
+		runs[i] = o.inSuite(run)
+		entries = append(entries, html.Entry{Dir: run.Scenario, Run: runs[i]})
 	}
 	err := reports.SaveIndex(o.dir, entries)
 	var compared reports.Baseline

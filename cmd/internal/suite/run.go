@@ -22,6 +22,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/trials"
@@ -88,7 +89,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options, args []string) (faile
 	}
 	chosen = append(chosen, missed...)
 	out := newOutput(stdout, f)
-	out.baseline = earlier
+	out.baseline, out.origin = earlier, target.OriginOf(ctx, f.Target)
 	if f.File == "" {
 		targetfile.AnnounceBundled(stdout, f.asksForBundled(), f.Quiet || f.JSON)
 	}

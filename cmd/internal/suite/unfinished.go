@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/reports/model"
 )
 
 // addUnfinished adds and saves an inconclusive run for each scenario that has no verdict, after an error or a signal has
@@ -34,7 +35,7 @@ func (f Options) addUnfinished(runs []verdict.Run, chosen []namedScenario, cause
 func (f Options) notRun(c namedScenario, why string) verdict.Run {
 	doubts := []string{"not run: " + why} // by its beginning, idemstorm check knows that there are no other files
 	return verdict.Run{
-		Schema: verdict.RunSchema, Tool: run.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(),
+		Schema: verdict.RunSchema, Tool: run.Version(), Scenario: c.Name, Summary: c.Summary, Seed: f.Seed, Started: time.Now(), Parent: "../" + model.IndexFile,
 		Doubts: doubts, Verdict: verdict.Verdict{Scenario: c.Name, Doubts: doubts},
 	}
 }

@@ -1,5 +1,5 @@
 // Package renew finds out by experiment how a test gets its next operation. The user's own request is the reference: a
-// way counts only if its operations do the same work. docs/internals/operations.md lists the ways.
+// way counts only if its operations do the same work. harness/engine/operation/README.md lists the ways.
 package renew
 
 import (

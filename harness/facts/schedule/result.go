@@ -61,6 +61,8 @@ type Result struct {
 	Ledger    result.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged
 	Network   verdict.Network   `json:"network,omitzero"`
 
+	Parent string `json:"-"` // the page of its test, from its own folder
+
 	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 }
 

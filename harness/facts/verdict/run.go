@@ -55,6 +55,9 @@ type Run struct {
 
 	Explored []Explored `json:"explored,omitempty"`
 
+	Origin Origin `json:"origin,omitzero"`
+	Parent string `json:"parent,omitempty"` // the page of its suite or test, from its own folder
+
 	Terms result.Terms `json:"terms,omitzero"` // none for a stage of a test, which weighs its findings itself
 
 	Network Network  `json:"network,omitzero"`

@@ -61,6 +61,8 @@ type Finding struct {
 	Accepted string   `json:"accepted,omitempty"`  // the reason that the target file gives
 	Warning  bool     `json:"warning,omitempty"`   // it is only a wrong answer, and the run is not strict
 
+	FailedOpen int64 `json:"failed_open,omitempty"` // keys that ran more than once, as their route may without its key store; not in Count
+
 	Faults []FaultCounts `json:"faults,omitempty"` // for each fault of the run, of invariants that faults can break
 }
 

@@ -33,6 +33,8 @@ type Window struct {
 	Lost  *int64 `json:"acked_and_lost"` // keys acknowledged whose result is missing or incomplete; nil if that was not judged
 	Stuck *int64 `json:"stuck"`          // operations that did not settle in time; nil if that was not judged
 
+	Errors *int64 `json:"errors,omitempty"` // while it lasted and no later fault did, so that each error counts once; older runs lack it
+
 	FailedOpen int64 `json:"failed_open,omitempty"` // further keys that were executed more than once, on routes that fail open
 }
 

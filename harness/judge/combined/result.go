@@ -33,6 +33,9 @@ type Result struct {
 	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
 	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested
 
+	Origin    verdict.Origin `json:"origin,omitzero"`
+	NotChosen int            `json:"not_chosen,omitempty"` // routes that --route or --shard has left out
+
 	InOtherShards int `json:"in_other_shards,omitempty"` // routes that those test. Then this shard may pass without a route
 
 	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema or settings, on which a failure may rest

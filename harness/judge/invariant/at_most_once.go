@@ -120,5 +120,6 @@ func (s *scope) repeatedIn(sources []map[string][]execution) []execution {
 
 // countFailedOpen counts a key that ran more than once, as its route may without the key store.
 func (r *checked) countFailedOpen(sc *scope) {
+	r.failedOpen++
 	r.countPerFault(sc.faults, func(t *verdict.FaultCounts) { t.FailedOpen++ })
 }

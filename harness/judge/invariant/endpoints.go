@@ -86,7 +86,8 @@ func violationsAt(route, check string, findings []verdict.Finding) *int64 {
 	return nil
 }
 
-// table counts the attempts. Only answered attempts say how fast the server is.
+// table counts the attempts. Their times are those of the latency series: of answered attempts, without the retries
+// after the workload.
 func (e *endpoints) table(marks *marks, names *outcomeNames) []verdict.Endpoint {
 	for m := range marks.all() {
 		if m.endpoint < 0 { // of an operation that was not planned
@@ -96,7 +97,9 @@ func (e *endpoints) table(marks *marks, names *outcomeNames) []verdict.Endpoint 
 		row.Attempts++
 		row.Ended[(*names)[m.ended]]++
 	}
-	took := marks.group(len(e.list), func(m mark) (int, int64, bool) { return int(m.endpoint), m.took, m.endpoint >= 0 && m.status != 0 })
+	took := marks.group(len(e.list), func(m mark) (int, int64, bool) {
+		return int(m.endpoint), m.took, m.endpoint >= 0 && m.status != 0 && m.timed
+	})
 	for i := range e.list {
 		row := &e.list[i]
 		row.P50, row.P99, row.Max = stats.Exact(took[i])

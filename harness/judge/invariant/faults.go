@@ -57,11 +57,14 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 func (t *totals) countInFault(row *verdict.Window, w *window, all faultTimeline) {
 	struck, shared := map[int32]bool{}, map[int32]bool{}
 	var took []int64
+	row.Errors = new(int64)
 	for m := range t.marks.all() {
 		if !m.in(w) {
 			continue
 		}
 		row.Attempts++
+		isLater := func(o window) bool { return cmp.Or(cmp.Compare(o.struck, w.struck), o.id-w.id) > 0 && m.in(&o) }
+		*row.Errors += int64(ones(m.isError && !slices.ContainsFunc(all, isLater)))
 		switch n := &row.Answers; {
 		case m.status == 0:
 			n.None++

@@ -103,6 +103,8 @@ func harmOfOthers(others []effect.Difference) string {
 	harm := next.Place.String() + " is wrong too"
 	if _, _, counted := unitOf(next); counted && next.During == effect.Tested {
 		harm = amountOf(next, next.Seen) + " instead of " + next.Expected
+	} else if next.During == effect.Tested && next.Seen != "" && next.Expected != "" {
+		harm += ": " + next.Seen + " instead of " + next.Expected
 	}
 	switch more := len(others) - 1; more {
 	case 0:

@@ -76,8 +76,8 @@ func TestAHeadlineNamesTheWorstPlaceAndWhatElseHurts(t *testing.T) {
 	for want, list := range map[string][]effect.Difference{
 		"":                                     {orders},
 		"; 20 new rows in lines instead of 16": {orders, lines},
-		"; items.stock is wrong too (and 1 more place)":             {orders, lines, stock},
-		"; 20 calls of POST /pay instead of 16 (and 2 more places)": {orders, lines, stock, rows("POST /pay", effect.Calls)},
+		"; items.stock is wrong too: 20 instead of 16 (and 1 more place)": {orders, lines, stock},
+		"; 20 calls of POST /pay instead of 16 (and 2 more places)":       {orders, lines, stock, rows("POST /pay", effect.Calls)},
 	} {
 		if got := JudgeEffects(effect.Comparison{Differences: list}).Violated[0].Harm; got != "20 new rows in orders instead of 16"+want {
 			t.Errorf("%q, want the ending %q", got, want)

@@ -112,6 +112,7 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, res *chec
 	if never := ix.contract.Claims.Excludes(inv.ID); never != "" && res.looked == 0 && res.doubt == "" && ix.partial == "" {
 		f.Status, f.Why = result.NotJudged, never
 	}
+	f.FailedOpen = res.failedOpen
 	if inv.ByFault { // a fault in which nothing was looked at has zeros
 		for i := range ix.windows {
 			t := res.byFault[ix.windows[i].id]

@@ -18,6 +18,7 @@ type mark struct {
 	replica    int16
 	ended      uint8 // place in totals.endings
 	bad        bool
+	isError    bool // see IsError
 	timed      bool // see HasResponseTime
 }
 

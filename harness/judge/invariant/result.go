@@ -29,6 +29,7 @@ type checked struct {
 	disturbed  bool              // a busy machine, or the harness, has caused it
 	skipped    string            // why nothing was looked at
 	hidden     string            // why no run of this kind can show anything: then it is not judged, and the run may hold
+	failedOpen int64             // see verdict.Finding
 	byFault    map[int]verdict.FaultCounts
 	keys       []uint64 // hashes of the keys that are accused
 }

@@ -251,7 +251,7 @@ func (t *totals) addAttempt(a *history.Attempt) {
 	place := t.keyOf.of(a.Op)
 	t.marks.add(mark{
 		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(read.Status), replica: int16(a.Replica), key: place, bad: isServerError(a) || read.Status >= 500,
-		endpoint: t.endpoints.ofOp.of(a.Op), late: a.SentNS - a.IntendedNS, timed: HasResponseTime(a) && !a.Settle,
+		endpoint: t.endpoints.ofOp.of(a.Op), late: a.SentNS - a.IntendedNS, timed: HasResponseTime(a) && !a.Settle, isError: IsError(a, read),
 	})
 	t.endpoints.count(a.Op, place >= 0 && t.keys[place].first == forever, IsError(a, read))
 	if place >= 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 )
 
 var (
@@ -21,7 +22,7 @@ func MayMakeTables(t target.Target) bool {
 	ofSuites := map[string]bool{} // the folders whose tests do
 	var named []string            // the folders of the programs that the command names
 	last, isProgram, isTest := "", false, false
-	for file, line := range projectLines(t.WorkDir()) {
+	for file, line := range project.Lines(t.WorkDir()) {
 		if file != last {
 			last = file
 			isProgram = ofPrograms.MatchString(file)

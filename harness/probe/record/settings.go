@@ -17,6 +17,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/redact"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 )
 
 // Tests that start their own server may give it other secrets than the started service has. This file finds those.
@@ -79,7 +80,7 @@ func settingsOfTests(t target.Target) (all []Setting) {
 		isEnvFile[file.Name] = true
 	}
 	read("the command", t.Record)
-	for file, line := range projectLines(t.WorkDir()) {
+	for file, line := range project.Lines(t.WorkDir()) {
 		hasScripts := slices.Contains([]string{"package.json", "Makefile"}, path.Base(file))
 		if !isEnvFile[file] && strings.ContainsAny(line, "=\"'") && (isOfTests(file) || hasScripts && ofTests.MatchString(line)) {
 			read(file, line)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/provider/webhook"
 	"github.com/idemstorm/idemstorm/harness/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/target/project"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
@@ -74,7 +75,7 @@ func secretsOf(bed *testbed.Testbed) []string {
 		likely = append(likely, slices.Sorted(maps.Values(source.Values))...)
 	}
 	likely = append(slices.Sorted(maps.Values(bed.Target.Start.Env)), likely...)
-	for _, line := range projectLines(bed.Target.WorkDir()) {
+	for _, line := range project.Lines(bed.Target.WorkDir()) {
 		for _, m := range literal.FindAllStringSubmatch(line, -1) {
 			if strings.Contains(strings.ToLower(line), "secret") {
 				likely = append(likely, m[1]+m[2])

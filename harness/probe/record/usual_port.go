@@ -38,7 +38,7 @@ func UsualPort(t target.Target) int {
 	const otherVariables = `(?:[A-Za-z_][\w.\[\]()"']*\s*(?:\|\||\?\?|or)\s*)*`
 	withDefault := regexp.MustCompile(`[.{"']` + regexp.QuoteMeta(name) +
 		`(?::-?|["'\])]*\s*(?:\|\||\?\?|or|,|\{))\s*` + otherVariables + `["':]*(\d{4,5})\b`)
-	for file, line := range projectLines(t.WorkDir()) {
+	for file, line := range project.Lines(t.WorkDir()) {
 		if m := withDefault.FindStringSubmatch(line); m != nil && !ofTests.MatchString(file) {
 			return cmp.Or(portIn(m[1]), ofMostServers)
 		}

@@ -1,6 +1,6 @@
 // Package shortcut runs a launcher only once. It watches a start by the whole command, such as npm start. Later starts
 // run the program that this has led to, if the launcher did nothing else that they need. It knows no launcher by name.
-// See docs/internals/testbeds.md.
+// See harness/testbed/README.md.
 package shortcut
 
 import (

@@ -1,5 +1,5 @@
 // Package capture collects the committed changes from the stores of a service, and has what their drivers share for
-// that. docs/internals/capture.md says what each store shows, and what it cannot show.
+// that. harness/store/capture/README.md says what each store shows, and what it cannot show.
 package capture
 
 import (

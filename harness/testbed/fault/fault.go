@@ -26,8 +26,8 @@ import (
 type Kind struct {
 	Name     string
 	Story    string           // one sentence for people: what is done to what
-	Sees     string           // what a client may see while it lasts and shortly after, for docs/reference/faults.md
-	Holds    string           // what must hold all the same, for docs/reference/faults.md
+	Sees     string           // what a client may see while it lasts and shortly after, for idemstorm help faults
+	Holds    string           // what must hold all the same, for idemstorm help faults
 	On       []Target         // what it can strike
 	Total    bool             // nothing passes the path while it lasts
 	Wire     bool             // it reads statements: its paths must follow the protocol from their first byte

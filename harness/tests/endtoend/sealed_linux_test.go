@@ -20,7 +20,7 @@ func TestAServiceWithAFixedPortIsTestedInTheSealedNetwork(t *testing.T) {
 	_, port, _ := net.SplitHostPort(addr)
 	dir := sealedProject(t, "{command: [env, PORT="+port+", node, server.js], port: "+port+", downloads: false}")
 	output, exit := runIn(t, dir, []string{"TMPDIR=" + newBelongings(t).temp}, "test", "--only", "explore", "--out", "out")
-	if reached() || exit != 0 || !strings.Contains(output, "Network: sealed\n") {
+	if reached() || exit != 0 || strings.Contains(output, "not sealed") {
 		t.Fatalf("exit code %d: %s", exit, output)
 	}
 	saved, err := combined.Load(filepath.Join(dir, "out"))

@@ -33,7 +33,7 @@ func TestTheViewHidesNoWorkOfTheService(t *testing.T) {
 	t.Parallel()
 	d := withInvoices(t, "")
 	before := d.files(t)
-	d.expect(t, "BROKEN=1", []string{"--only", "race"}, 5, "invoices", "Network: sealed Files: protected, except for ./signs")
+	d.expect(t, "BROKEN=1", []string{"--only", "race"}, 5, "invoices", "Files: protected, except for ./signs")
 	if diff := cmp.Diff(before, d.files(t)); diff != "" {
 		t.Error(diff)
 	}

@@ -16,7 +16,8 @@ cases:
   - name: the profile accepts the audit row of a replay
     run: idemstorm run race outage --out out
     exit: 0
-    says: [✓ race, ✓ outage, "Passed: at-most-once, acked-durable, executed-not-refused"]
+    says: [✓ race, ✓ outage]
+    then: [{run: cat out/race/summary.md out/outage/summary.md, exit: 0, says: [at-most-once | passed, acked-durable | passed, executed-not-refused | passed]}]
   - name: a replay that audits a trade fails
     with: {mistake: audit}
     run: idemstorm run race

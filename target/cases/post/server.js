@@ -24,6 +24,14 @@ const routes = {
     return [200, { success: false, message: 'the till is empty' }];
   },
 
+  // BROKEN charges each duplicate too.
+  async '/stamps'(key, { cents }) {
+    await db.query(`
+      WITH parcel AS (INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT ${BROKEN ? '(key) DO UPDATE SET cents = $2' : 'DO NOTHING'} RETURNING id)
+      INSERT INTO charges (parcel, kind, cents) SELECT id, 'stamp', $2 FROM parcel`, [key, cents]);
+    return [201, (await db.query('SELECT id FROM parcels WHERE key = $1', [key])).rows[0]];
+  },
+
   async '/parcels'(key, { cents }) {
     await db.query('INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, cents]);
     return [201, (await db.query('SELECT id FROM parcels WHERE key = $1', [key])).rows[0]];

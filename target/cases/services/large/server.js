@@ -1,5 +1,5 @@
 // A checkout in seven stages. Each stage commits together with its number, so that a retry goes on where the last
-// attempt ended. BUG names a mistake, see docs/results/services.md. START_DELAY_MS is the time until the server listens.
+// attempt ended. BUG names a mistake, see cmd/bench/results/services.md. START_DELAY_MS is the time until the server listens.
 const http = require('node:http');
 const { connect, db, catalog, items, ...m } = require('./models');
 

@@ -1,4 +1,4 @@
-// Package checkpoint brings a testbed back to an earlier state while the service runs. docs/internals/rewind.md says
+// Package checkpoint brings a testbed back to an earlier state while the service runs. harness/engine/reset/README.md says
 // how each store does that, and what stays.
 package checkpoint
 

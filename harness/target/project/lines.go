@@ -1,4 +1,4 @@
-package record
+package project
 
 import (
 	"io/fs"
@@ -10,8 +10,8 @@ import (
 
 var notOwn = []string{"node_modules", "vendor", "venv", "runs"}
 
-// projectLines yields each line of the project's own files, after the path of its file. It skips what it cannot read.
-func projectLines(root string) iter.Seq2[string, string] {
+// Lines yields each line of the project's own files, after the path of its file. It skips what it cannot read.
+func Lines(root string) iter.Seq2[string, string] {
 	const mostFiles, largestFile = 5000, 256 << 10
 	return func(yield func(file, line string) bool) {
 		project, files := os.DirFS(root), 0

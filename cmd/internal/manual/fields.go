@@ -1,44 +1,14 @@
-package schema
+package manual
 
 import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
-	"reflect"
 	"slices"
 	"strings"
-	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/docs"
 )
-
-const referenceHead = `# Fields of a target file
-
-[The guide](../guides/target-file.md) has examples, and [how files are read](files.md) has the rules for values.
-` + "`go test ./docs/schema -update`" + ` generates this page from [the JSON schema](../schema/target.json).
-`
-
-func TestTheSchemasAndTheFieldReferenceAgree(t *testing.T) {
-	const page = "../reference/target-reference.md"
-	g := &generator{source: readSource(t), yaml: true}
-	var root shape
-	if err := json.Unmarshal(encode(t, g.root(Target, "", reflect.TypeFor[target.Target]())), &root); err != nil {
-		t.Fatal(err)
-	}
-	want := referenceOf(root)
-	if *update {
-		if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(page)
-	if diff := cmp.Diff(want, string(got)); err != nil || diff != "" {
-		t.Errorf("%s is outdated; go test ./docs/schema -update writes it (%v):\n%s", page, err, diff)
-	}
-}
 
 // shape is what the reference shows of a JSON schema.
 type shape struct {
@@ -66,12 +36,15 @@ type section struct {
 	shape
 }
 
-const rowLink = "[Row](#row)"
+const rowLink = "Row"
 
-func referenceOf(root shape) string {
+// fieldTables lists each field of a target file, from its JSON schema.
+func fieldTables() string {
+	var root shape
+	data, _ := docs.Pages.ReadFile("schema/target.json") // it is embedded, and its tests read it
+	_ = json.Unmarshal(data, &root)
 	r := reference{root.Defs, map[string]bool{}, []section{{"Top level", root}}}
 	var page strings.Builder
-	page.WriteString(referenceHead)
 	for i := 0; i < len(r.sections); i++ {
 		s := r.sections[i]
 		fmt.Fprintf(&page, "\n## %s\n\n| field | value | meaning |\n|---|---|---|\n", s.title)
@@ -86,21 +59,18 @@ func referenceOf(root shape) string {
 			if slices.Contains(s.Required, name) {
 				value += "; required"
 			}
-			fmt.Fprintf(&page, "| `%s` | %s | %s |\n", name, value, markdownText.Replace(field.Description))
+			fmt.Fprintf(&page, "| `%s` | %s | %s |\n", name, value, field.Description)
 		}
 		if situations != nil {
-			fmt.Fprintf(&page, "| %s | %s | what the service does in [that situation](profiles.md#rows) |\n", strings.Join(situations, ", "), rowLink)
+			fmt.Fprintf(&page, "| %s | %s | what the service does in that situation (idemstorm help profiles) |\n", strings.Join(situations, ", "), rowLink)
 		}
 	}
 	return page.String()
 }
 
-var (
-	markdownText = strings.NewReplacer("|", `\|`, "<", `\<`, "*", `\*`)
-	typeWords    = map[string]string{
-		"string": "text", "integer": "whole number", "number": "number", "boolean": "true or false", "array": "list", "object": "mapping",
-	}
-)
+var typeWords = map[string]string{
+	"string": "text", "integer": "whole number", "number": "number", "boolean": "true or false", "array": "list", "object": "mapping",
+}
 
 // value says what a field may hold. definition is the one that the shape belongs to.
 func (r *reference) value(s shape, definition string) string {
@@ -112,7 +82,7 @@ func (r *reference) value(s shape, definition string) string {
 		if !r.listed[definition] {
 			r.listed[definition], r.sections = true, append(r.sections, section{title, s})
 		}
-		return fmt.Sprintf("[%s](#%s)", title, strings.ToLower(title))
+		return title
 	}
 	var forms []string
 	for _, form := range s.AnyOf {

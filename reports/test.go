@@ -41,6 +41,21 @@ func (c Combined) Save(dir string) error {
 	)
 }
 
+// StagePages has the facts of the stages whose pages are written.
+type StagePages map[[3]any]bool
+
+// SaveNew writes the pages of the stages that have ended since the last call.
+func (written StagePages) SaveNew(dir string, c Combined) error {
+	var errs []error
+	for _, s := range c.Stages {
+		if facts := [3]any{s.Orders, s.Crashes, s.Run}; !written[facts] {
+			err := c.SaveStage(dir, s)
+			errs, written[facts] = append(errs, err), err == nil
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // SaveStage writes the page of a stage, if that has more to show than its row. dir is the folder of the test.
 func (c Combined) SaveStage(dir string, s combined.Stage) error {
 	folder := s.Name

@@ -89,19 +89,12 @@ func clearResult(dir string) error {
 // resultFolder takes the results of one test, one after the other.
 type resultFolder struct {
 	dir   string
-	paged map[[3]any]bool // the facts of the stages that have their page
+	pages reports.StagePages
 }
 
 // save writes test.json, the reports of the whole test, and the pages of the stages that have ended since.
 func (f *resultFolder) save(saved combined.Saved) error {
 	saved.Verdict = saved.Judge()
 	all := reports.Combined(saved.Result)
-	errs := []error{saved.Save(f.dir), all.Save(f.dir)}
-	for _, s := range saved.Stages {
-		if facts := [3]any{s.Orders, s.Crashes, s.Run}; !f.paged[facts] {
-			err := all.SaveStage(f.dir, s)
-			errs, f.paged[facts] = append(errs, err), err == nil
-		}
-	}
-	return errors.Join(errs...)
+	return errors.Join(saved.Save(f.dir), all.Save(f.dir), f.pages.SaveNew(f.dir, all))
 }

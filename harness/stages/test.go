@@ -66,7 +66,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	if err != nil {
 		return reports.Combined{}, err
 	}
-	origin, folder := target.OriginOf(ctx, s.o.Target), resultFolder{dir: out, paged: map[[3]any]bool{}}
+	origin, folder := target.OriginOf(ctx, s.o.Target), resultFolder{dir: out, pages: reports.StagePages{}}
 	sofar := saveInterim(ctx, folder.save)
 	publish := func(r combined.Result) {
 		r.Origin = origin

@@ -97,6 +97,8 @@ func TestHelpPrintsCommandsAndPages(t *testing.T) {
 		"stores":                   "sealed network (idemstorm help connections)",
 		"frameworks":               "Django (in the repository: target/samples/frameworks/django)",
 		"docs/guides/ci.md#docker": "# Run it in CI",
+		"bundled-server":           "SET NX in Redis decides",
+		"reference/conformance":    "| 2.7 | SHOULD | Answer 422",
 		"faults":                   "path-hang, on store",
 		"profiles":                 "| mismatch | ",
 		"target-reference":         "| `effects_within` | ",

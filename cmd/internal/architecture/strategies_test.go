@@ -1,27 +1,11 @@
 package architecture
 
 import (
-	"cmp"
-	"fmt"
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/target/idempotency"
 )
-
-func TestTheStrategiesPageTellsOfEach(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/bundled-server.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range idempotency.Strategies {
-		if line := fmt.Sprintf("| %s | %s | %s |\n", s.Name, s.Story, cmp.Or(s.Promise, "–")); !strings.Contains(string(page), line) {
-			t.Errorf("docs/reference/bundled-server.md lacks: %s", line)
-		}
-	}
-}
 
 // The harness has its own list of the bundled server's strategies, since it shares no code with the server.
 func TestTheHarnessKnowsEveryClaimStrategy(t *testing.T) {

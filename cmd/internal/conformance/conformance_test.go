@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -62,10 +61,6 @@ func TestEachRequirementFailsForItsMistakeAlone(t *testing.T) {
 	if err := running.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../../docs/reference/conformance.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for mistake, want := range mistakes {
 		found, _ := results.Load(mistake)
 		result := found.(verdict.Conformance)
@@ -82,9 +77,6 @@ func TestEachRequirementFailsForItsMistakeAlone(t *testing.T) {
 				t.Errorf("%s: %s: %s, and it does not say why: %+v", mistake, r.ID, r.Result, r)
 			}
 			wrong = wrong || r.Result == verdict.Failed && r.Level.IsRequired()
-			if row := fmt.Sprintf("| %s | %s | %s |", r.Section, r.Level, r.Text); !strings.Contains(string(page), row) {
-				t.Errorf("docs/reference/conformance.md has no row %s", row)
-			}
 			broken[r.ID] = broken[r.ID] || r.Result == verdict.Failed || r.ID == "published"
 		}
 		code := verdict.ExitHeld

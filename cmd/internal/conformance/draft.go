@@ -78,6 +78,14 @@ var requirements = []requirement{
 	}},
 }
 
+// Requirements lists what is tested, without results.
+func Requirements() (list []verdict.Requirement) {
+	for _, r := range requirements {
+		list = append(list, verdict.Requirement{ID: r.id, Section: r.section, Level: r.level, Text: r.text})
+	}
+	return list
+}
+
 // judge is the requirement with its result.
 func (r requirement) judge(s *service) verdict.Requirement {
 	o := r.check(s)

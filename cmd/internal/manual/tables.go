@@ -4,15 +4,39 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/cmd/internal/conformance"
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
+	"github.com/idemstorm/idemstorm/target/idempotency"
 )
 
 // tables end the pages whose facts the program has. No file repeats them.
 var tables = map[string]func() string{
+	"reference/bundled-server.md":   strategyTable,
+	"reference/conformance.md":      requirementTable,
 	"reference/faults.md":           faultTable,
 	"reference/profiles.md":         profileTables,
 	"reference/target-reference.md": fieldTables,
+}
+
+func strategyTable() string {
+	var b strings.Builder
+	for _, s := range idempotency.Strategies {
+		fmt.Fprintf(&b, "\n%s\n  %s\n", s.Name, s.Story)
+		if s.Promise != "" {
+			fmt.Fprintf(&b, "  unlike the default: %s\n", s.Promise)
+		}
+	}
+	return b.String()
+}
+
+func requirementTable() string {
+	var b strings.Builder
+	b.WriteString("\n## The list of requirements\n\n| section | level | requirement |\n|---|---|---|\n")
+	for _, r := range conformance.Requirements() {
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", r.Section, r.Level, r.Text)
+	}
+	return b.String()
 }
 
 func faultTable() string {

@@ -87,7 +87,7 @@ func (s Service) flowTo(entries []harEntry, at int) []*step {
 
 func (e harEntry) succeeded() bool { return e.Response.Status >= 200 && e.Response.Status < 400 }
 
-// The limits that docs/reference/files.md states. An entry or a header takes far more memory than the least text for it.
+// The limits that harness/limits.md states. An entry or a header takes far more memory than the least text for it.
 const (
 	mostEntries = 50_000
 	mostPairs   = 1_000_000

@@ -10,7 +10,7 @@ import (
 	"io"
 )
 
-// The limits that docs/reference/files.md states.
+// The limits that harness/limits.md states.
 const (
 	Bytes  = 8 << 20 // also after decompression
 	Levels = 1000    // of JSON

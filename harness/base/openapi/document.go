@@ -19,7 +19,7 @@ import (
 // object is a mapping of a document.
 type object = map[string]any
 
-// The limits that docs/reference/files.md states.
+// The limits that harness/limits.md states.
 const (
 	maxNesting   = 200
 	maxRepeated  = 8 << 20   // bytes that aliases may stand for

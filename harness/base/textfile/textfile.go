@@ -18,7 +18,7 @@ import (
 // Limit is the size of the largest file of a kind, in bytes.
 type Limit int64
 
-// The limits that docs/reference/files.md states.
+// The limits that harness/limits.md states.
 const (
 	Settings Limit = 256 << 10 // target files, scenarios, lists of services and env files
 	Body     Limit = 32 << 20

@@ -10,7 +10,7 @@ import (
 	"github.com/sirupsen/logrus"
 )
 
-// The limits that docs/reference/files.md states.
+// The limits that harness/limits.md states.
 const (
 	mostExpanded = 1 << 20 // bytes that the references of a file stand for; references to references could fill the memory
 	mostScanned  = 4 << 20 // bytes; Compose's library reads the rest of a value again for each ${ in it

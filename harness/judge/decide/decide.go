@@ -18,7 +18,7 @@ type Case struct {
 	File effect.Declared
 }
 
-// Row is one line of the table. docs/reference/effects.md shows all of them.
+// Row is one line of the table. harness/judge/README.md shows all of them.
 type Row struct {
 	When       string // for people
 	Account    result.Account

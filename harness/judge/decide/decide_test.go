@@ -14,7 +14,7 @@ import (
 var update = flag.Bool("update", false, "write the table into the manual")
 
 func TestTheManualShowsTheTable(t *testing.T) {
-	const page, head = "../../../docs/reference/effects.md", "| if | entry | recommended line |\n|---|---|---|\n"
+	const page, head = "../README.md", "| if | entry | recommended line |\n|---|---|---|\n"
 	table := head
 	for _, row := range Table {
 		line := map[string]string{"": "", "calls": "`may_be: lost`"}[row.Recommends]

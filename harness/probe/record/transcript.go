@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// The limits of saved clicks. docs/reference/files.md states them.
+// The limits of saved clicks. harness/limits.md states them.
 const (
 	mostClicks     = 20_000
 	mostClickBytes = 64 << 20

@@ -64,7 +64,7 @@ func firstOf(dir string, names ...string) []string {
 	return nil
 }
 
-// The limits that docs/reference/files.md states, for all files together and with their aliases written out. The cost of
+// The limits that harness/limits.md states, for all files together and with their aliases written out. The cost of
 // Compose's library grows with the square of the nesting and of the keys in a mapping, so these are checked before it runs.
 const (
 	mostLevels = 64

@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/stats"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
+	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 )
 
 // KindService is the Kind of a result that holds a Service and no grid.
@@ -14,8 +15,9 @@ const KindService = "service"
 
 // Service is a benchmark of the services of one or two target files.
 type Service struct {
-	Rate    float64    `json:"rate"`    // requests a second during the rounds, to all targets together
-	Targets []Measured `json:"targets"` // the target, then its baseline if it has one
+	Rate    float64        `json:"rate"`            // requests a second during the rounds, to all targets together
+	Targets []Measured     `json:"targets"`         // the target, then its baseline if it has one
+	Origin  verdict.Origin `json:"origin,omitzero"` // of the target
 	// MaxRegression is the share by which the target's typical latency may exceed that of the baseline.
 	MaxRegression float64 `json:"max_regression,omitempty"`
 }

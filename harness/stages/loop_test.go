@@ -167,8 +167,8 @@ func TestAllRoutesHaveOneTierBeforeAnyHasTheNext(t *testing.T) {
 				t.Errorf("ran %s\nwant %s", got, c.want)
 			}
 			for _, tier := range combined.Tiers {
-				if !slices.ContainsFunc(told, func(line string) bool { return strings.HasPrefix(line, tier.String()) }) {
-					t.Errorf("no line for %s in %q", tier, told)
+				if slices.ContainsFunc(told, func(line string) bool { return strings.HasPrefix(line, tier.String()) }) == (tier == combined.Rest) {
+					t.Errorf("each tier but the last has a line; %s in %q", tier, told)
 				}
 			}
 		})

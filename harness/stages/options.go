@@ -27,6 +27,7 @@ type Options struct {
 	Strict     bool          // a warning fails the test
 	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
 	Only, Skip []string      // names of stages
+	KnownSetup bool          // the target file is not new, so the set-up is shown only if it has news
 	explains   bool          // see Explain
 	BinDir     string        // of PostgreSQL; "" detects it
 

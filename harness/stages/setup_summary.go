@@ -61,9 +61,12 @@ func (s *setupSummary) show(ctx context.Context, o Options, f *preflight.Failure
 	defer s.mu.Unlock()
 	if s.isOpen {
 		b := describeSetup(of)
+		usual := len(b)
 		b.add(rowNote, slices.Concat(projectNotes(ctx, of, o.BinDir), s.held[rowNote])...)
 		b.add(rowSaved, s.held[rowSaved]...)
-		o.tell(service.Redact(of, b).String())
+		if !o.KnownSetup || len(b) > usual || f != nil || len(of.Data) > 0 { // what is copied can differ each time
+			o.tell(service.Redact(of, b).String())
+		}
 		s.isOpen = false
 	}
 	if f != nil && f.Step != "" && f.Step != s.failedStep {

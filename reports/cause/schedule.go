@@ -60,7 +60,7 @@ const (
 	replayWhole     = "Store status, headers and body, and send them again unchanged."
 	answerBusy      = "Answer a request that finds its key in use with 409, or let it wait."
 	setIfAbsent     = "Claim the key with one SET … NX before the work."
-	updateOnce      = "Check and change the row in one UPDATE, or read it with SELECT … FOR UPDATE in the same transaction."
+	updateOnce      = "Check and change the row in one UPDATE, or let that read lock it, with SELECT … FOR UPDATE in the same transaction."
 	updateDocument  = "Put the check into the filter of the update, and go on only if that has matched a document."
 	answerAsFirst   = "Answer a request that finds the work of its key with the first result."
 	answerDuplicate = "Catch this error, and answer the request as a duplicate."

@@ -66,7 +66,7 @@ func serviceFigures(m bench.Measured) (out []serviceFigure) {
 		if claim := m.ClaimTime(); claim > 0 {
 			out = append(out, serviceFigure{wording.Duration(claim), "its claim, p50"})
 		}
-		out = append(out, serviceFigure{model.MeanText(m.Traces[0].RoundTrips), "round trips"}, serviceFigure{model.MeanText(m.Traces[0].Commits), "commits"})
+		out = append(out, meanFigure(m.Traces[0].RoundTrips, "round trip"), meanFigure(m.Traces[0].Commits, "commit"))
 	}
 	if m.Search != nil {
 		if met, _ := m.Search.Bounds(); met.Rate > 0 {
@@ -194,4 +194,13 @@ func drawRates(width float64, points []speed, limit time.Duration) rateDrawing {
 	d.Points = d.Points[:last]
 	d.Lines = slices.DeleteFunc(d.Lines, func(l plotLine) bool { return l.Class == class })
 	return rateDrawing{d, y, "limit " + wording.Duration(limit)}
+}
+
+// meanFigure names a mean by a noun whose plural ends in s.
+func meanFigure(mean float64, noun string) serviceFigure {
+	text := model.MeanText(mean)
+	if text != "1" {
+		noun += "s"
+	}
+	return serviceFigure{text, noun}
 }

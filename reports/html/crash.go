@@ -41,6 +41,7 @@ type crashStep struct {
 // WriteCrashHTML writes the report on crash points as one self-contained page.
 func WriteCrashHTML(w io.Writer, result schedule.CrashResult) error {
 	r := model.EscapeResult(result)
+	r.Steps = model.OfAnyOperation(r.Steps)
 	p := crashPage{Lead: model.CrashLead(r), Result: r}
 	for i, step := range r.Steps {
 		s := crashStep{Number: i + 1, Text: model.CrashText(step.Kind, step.SQL), Full: schedule.OneLine(step.SQL)}

@@ -108,5 +108,5 @@ const ServiceLegend = "Latencies count from when a request was due. Changes are 
 
 func ServiceHead(r bench.Result) string {
 	m := r.Service.Targets[0]
-	return wording.Sentence(" · ", m.Name, m.File, "seed "+strconv.FormatUint(r.Seed, 10), "took "+wording.Duration(r.Took))
+	return wording.Sentence(" · ", m.Name, m.File, CommitText(r.Service.Origin), "seed "+strconv.FormatUint(r.Seed, 10), "took "+wording.Duration(r.Took))
 }

@@ -291,7 +291,7 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 			continue
 		}
 		f, c := OutcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
-		p.SQL = struckStep(r.Steps, p)
+		p.SQL = struckStep(OfAnyOperation(r.Steps), p)
 		step := CrashText(p.Kind, p.SQL)
 		if p.Kind == schedule.Commit { // a statement outside a transaction has two steps
 			step = wording.Sentence(" of ", "the commit", CrashText("", p.SQL))

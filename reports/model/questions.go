@@ -131,6 +131,14 @@ func (v Test) Review() []QuestionGroup { return ByOwner(v.Questions) }
 // nextStep is the command that ends a review, and what it is for.
 type nextStep struct{ Purpose, Command string }
 
+// Where says where to run the command. One that judges the saved test needs no variable of the service.
+func (n nextStep) Where(o verdict.Origin) string {
+	if strings.HasPrefix(n.Command, "idemstorm check ") {
+		o.Hidden = nil
+	}
+	return WhereToRun(o)
+}
+
 // NextStep is nil if no answer can give the test another verdict.
 func (v Test) NextStep() *nextStep {
 	if v.Exit != verdict.ExitInconclusive {

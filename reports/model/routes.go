@@ -257,7 +257,11 @@ func (l Route) NewCells() []routeCell {
 // Scope says how many of the routes were tested, such as "2 of 15 routes".
 func (v Routes) Scope() string {
 	tested := len(slices.DeleteFunc(slices.Clone(v.Lines), func(l Route) bool { return l.Own == nil }))
-	return fmt.Sprintf("%d of %s tested", tested, wording.CountOf(len(v.Lines)+v.NotChosen, "route", "routes"))
+	scope := fmt.Sprintf("%d of %s tested", tested, wording.CountOf(len(v.Lines)+v.NotChosen, "route", "routes"))
+	if v.NotChosen > 0 {
+		scope += fmt.Sprintf(" (the command left %d out)", v.NotChosen)
+	}
+	return scope
 }
 
 // Word is the verdict of the route.

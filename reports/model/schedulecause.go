@@ -3,8 +3,10 @@ package model
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/reports/cause"
 	"github.com/idemstorm/idemstorm/reports/wording"
@@ -27,8 +29,21 @@ func CrashAdvice(steps []schedule.Step, p schedule.CrashPoint) string {
 	return crashCause(steps, p).String()
 }
 
+// OfAnyOperation takes the ids out of the keys of Redis. The steps are those of a request without a fault, and a
+// finding is about another operation.
+func OfAnyOperation(steps []schedule.Step) []schedule.Step {
+	steps = slices.Clone(steps)
+	for i, step := range steps {
+		if words := strings.SplitN(step.SQL, " ", 3); step.Store.Traits().Keys && len(words) > 1 && !strings.HasPrefix(words[0], "EVAL") {
+			words[1] = evidence.RedisPattern(words[1])
+			steps[i].SQL = strings.Join(words, " ")
+		}
+	}
+	return steps
+}
+
 func crashCause(steps []schedule.Step, p schedule.CrashPoint) cause.Cause {
-	c := cause.OfCrash(steps, p)
+	c := cause.OfCrash(OfAnyOperation(steps), p)
 	if c.Whole || len(p.Outcome.Violated) == 0 {
 		return c
 	}

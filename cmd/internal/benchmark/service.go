@@ -77,7 +77,14 @@ func (f *ClaimOptions) benchService(ctx context.Context, stdout io.Writer) error
 		return exitcode.With(verdict.ExitUsage, err)
 	}
 	resultdir.ProtectRows(f.Out, o.Targets...)
+	origin := target.OriginOf(ctx, o.Targets[0])
 	result, err := f.measureService(ctx, o)
+	if s := result.Service; s != nil {
+		s.Origin = origin
+		for i := range s.Targets {
+			s.Targets[i].File = origin.Relative(s.Targets[i].File)
+		}
+	}
 	if result.Service != nil && err == nil {
 		err = f.report(stdout, result)
 	} else if result.Service != nil {

@@ -48,6 +48,7 @@ func Run(ctx context.Context, stdout io.Writer, f Options) error {
 	o := stages.Options{
 		Target: f.Target, File: f.File, Out: f.Out, Seed: seed.New(), Time: f.Budget, All: f.All, Only: f.Only, Skip: f.Skip,
 		BinDir: f.BinDir, Parallel: f.Parallel, Thorough: f.Thorough, Strict: f.Strict, Export: f.Export,
+		KnownSetup: !f.Curl.Drafted && !f.Verbose,
 		Progress: func(stage string) run.Progress {
 			return f.progressOf(show, stage)
 		},

@@ -230,9 +230,9 @@ func (c Comparison) Sentence() string {
 	}
 	s := c.B.Run.Scenario + ": B against A: " + word
 	sep := ": "
-	add := func(n int, what string) {
+	add := func(n int, noun, what string) {
 		if n > 0 {
-			s += fmt.Sprintf("%s%d %s", sep, n, what)
+			s += sep + countOf(n, noun) + " " + what
 			sep = "; "
 		}
 	}
@@ -240,16 +240,24 @@ func (c Comparison) Sentence() string {
 	mended, faster := c.Count(Better)
 	unknown, _ := c.Count(NoLongerJudged)
 	_, open := c.Count(CannotTell)
-	add(broken, "invariant(s) newly broken")
-	add(c.regressions(result.Violated), "gate(s) failed")
-	add(c.regressions(result.Inconclusive), "gate(s) not judged")
-	add(mended, "invariant(s) mended")
-	add(unknown, "invariant(s) known no more")
-	add(slower, "response time(s) slower")
-	add(faster, "response time(s) faster")
-	add(open, "response time(s) that cannot be told apart")
+	add(broken, "invariant", "newly broken")
+	add(c.regressions(result.Violated), "gate", "failed")
+	add(c.regressions(result.Inconclusive), "gate", "not judged")
+	add(mended, "invariant", "mended")
+	add(unknown, "invariant", "known no more")
+	add(slower, "response time", "slower")
+	add(faster, "response time", "faster")
+	add(open, "response time", "that cannot be told apart")
 	if c.stoppedSooner() {
 		s += sep + "B is not a whole run"
 	}
 	return s
+}
+
+// countOf counts a noun whose plural ends in s.
+func countOf(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
 }

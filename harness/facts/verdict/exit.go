@@ -82,7 +82,7 @@ func (v Verdict) Sentence() string {
 		if slow == 0 {
 			return fmt.Sprintf("%s: TOO MANY ERRORS: all %d judged invariants passed, the limit on errors was exceeded", v.Scenario, judged)
 		}
-		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %d latency gate(s) failed", v.Scenario, judged, slow)
+		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %s failed", v.Scenario, judged, countOf(slow, "latency gate"))
 	}
 	held := fmt.Sprintf("%s: PASSED: all %d judged invariants passed", v.Scenario, judged)
 	if n := v.count(result.Violated); n > 0 {

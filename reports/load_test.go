@@ -119,3 +119,13 @@ func TestThePagesOfARunShowTheDifferenceFromTheBaseline(t *testing.T) {
 	contains(t, string(report), "Compared with the baseline runs/monday", "order fresh p99", `<path class="curve baseline" d="M`)
 	contains(t, string(index), "Compared with the baseline runs/monday", "order fresh p99")
 }
+
+func TestOnlySeveralRunsThatHaveAllPassedGetALineForTheirPass(t *testing.T) {
+	passed, open := verdict.Run{Verdict: cleanRun().Verdict}, verdict.Run{Verdict: verdict.Verdict{Doubts: []string{"not run"}}}
+	if line := terminal.PassLine([]verdict.Run{passed, passed}); !strings.HasPrefix(line, "✓ Passed: 2 scenarios") {
+		t.Errorf("two passes: %q", line)
+	}
+	if line := terminal.PassLine([]verdict.Run{passed, open}); line != "" {
+		t.Errorf("one is open: %q", line)
+	}
+}

@@ -67,9 +67,9 @@ type pipeline map[string]struct {
 		ExitCodes []int `yaml:"exit_codes"`
 	} `yaml:"allow_failure"`
 	Artifacts struct {
-		When    string            `yaml:"when"`
-		Paths   []string          `yaml:"paths"`
-		Reports map[string]string `yaml:"reports"`
+		When    string              `yaml:"when"`
+		Paths   []string            `yaml:"paths"`
+		Reports map[string][]string `yaml:"reports"`
 	} `yaml:"artifacts"`
 }
 
@@ -239,7 +239,7 @@ func TestTheDocumentedCIOfGitLab(t *testing.T) {
 	r := newRunner(t).withOrders(t, false)
 	code, _ := r.run(t, gitlab.Script[0]+" --only race")
 	passed(t, code)
-	r.has(t, gitlab.Artifacts.Reports["junit"], "race")
+	r.has(t, gitlab.Artifacts.Reports["junit"][0], "race")
 	r.has(t, gitlab.Artifacts.Paths[0]+"report.html")
 }
 

@@ -29,7 +29,7 @@ func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
 		}
 	}
 	if g := model.GatedLatency(run); g != nil {
-		details = model.KeysAndAttempts(run) + ", gated " + model.GateValue(*g)
+		details = model.KeysAndAttempts(run) + ", gated " + g.Name[strings.LastIndex(g.Name, " ")+1:] + " " + model.GateValue(*g)
 	}
 	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, model.ExitWord(exit, run.Verdict))
 	room := max(p.Width-ansi.StringWidth(head), 8)
@@ -93,7 +93,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 
 	p.loadOfRoutes(runs)
-	if slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() != verdict.ExitHeld }) { // a pass needs only its lines
+	if !allPassed(runs) { // a pass needs only its lines
 		p.gatesOf(runs)
 		p.passedChecks(runs)
 	}
@@ -104,6 +104,22 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 	p.Coverage(runs)
 	return p.write(w)
+}
+
+// PassLine is the verdict of several runs that have all passed; "" for any others.
+func PassLine(runs []verdict.Run) string {
+	if len(runs) < 2 || !allPassed(runs) {
+		return ""
+	}
+	line := fmt.Sprintf("%s Passed: %d scenarios", wording.ExitGlyphs[verdict.ExitHeld], len(runs))
+	if model.GatedLatency(runs...) != nil {
+		line += ", within their limits outside the faults"
+	}
+	return line
+}
+
+func allPassed(runs []verdict.Run) bool {
+	return !slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() != verdict.ExitHeld })
 }
 
 // passedChecks names each invariant that held in one run, and was neither violated nor left open in any.

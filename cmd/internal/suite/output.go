@@ -121,6 +121,9 @@ func (o *output) finish(runs []verdict.Run) error {
 	if len(runs) == 1 {
 		report = filepath.Join(o.dir, runs[0].Scenario, model.HTMLFile)
 	}
+	if !o.flags.Verbose {
+		fmt.Fprint(o.stdout, terminal.PassLine(runs))
+	}
 	fmt.Fprintf(o.stdout, "\nReport: %s\n", report)
 	return err
 }

@@ -177,8 +177,7 @@ func (r runner) steps(t *testing.T, w workflow) (code int) {
 }
 
 // The steps of the action run with the environment that GitHub gives them, without those that install programs or use other actions.
-func TestTheActionOfGitHub(t *testing.T) {
-	t.Parallel()
+func TestTheActionOfGitHub(t *testing.T) { // alone, since a run has 25 s to find the line of its finding
 	a := readAction(t)
 	var w workflow
 	readCIPage(t).decode(t, ".github/workflows/gate.yml", &w)

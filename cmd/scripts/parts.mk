@@ -21,7 +21,7 @@ QUICK := ./harness/tests/quick
 GUARDS_OF_OWNERS := TestOnlyTheRunnerBeginsAndEndsOperations|TestStagesShareOnlyCalibrationsAndOutcomes|TestOnlyTheLoopRunsAStage
 
 # These tests send load, and expect a verdict that a busy machine does not give. They run when all others have ended.
-ALONE := ^(TestTheREADMEShowsWhatItsCommandsPrint|TestAnUnknownAnswerIsOneQuestionWithTheMeaningThatItsKeysShow)$$
+ALONE := ^(TestTheREADMEShowsWhatItsCommandsPrint|TestTheActionOfGitHub|TestAnUnknownAnswerIsOneQuestionWithTheMeaningThatItsKeysShow)$$
 
 # Removes packages from a list of import paths.
 without = grep -vxFf <($(GO) list -e $(1))

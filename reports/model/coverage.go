@@ -22,6 +22,9 @@ func Coverage(assumed, notChecked []string) (lines []string) {
 
 // NetworkLines is Isolation without what holds for nearly each test: a whole seal, and a copy of all files.
 func NetworkLines(n verdict.Network) []string {
+	if !n.Sealed { // then it is news that the files are protected
+		return Isolation(n)
+	}
 	usual := Isolation(verdict.Network{Sealed: true, View: true})
 	return slices.DeleteFunc(Isolation(n), func(line string) bool { return slices.Contains(usual, line) })
 }

@@ -3,6 +3,7 @@ const { json } = require('node:stream/consumers');
 const db = require('./db');
 
 const { BROKEN } = process.env;
+new Headers(); // loads the client of fetch, which would otherwise count for the time-out of the first call
 
 const routes = {
   // A label that has failed stays so. Without BROKEN, a retry may call again after 30 seconds.

@@ -55,7 +55,7 @@ func (s *Stage) findLinesOfWrites(ctx context.Context, scenario Scenario, wanted
 			slowed, err = s.profile(ctx, scenario, func() (func() error, error) { return embedded.SlowWrite(ctx, writes[n]) })
 			step := stepOfWrite(writes[n])
 			step.Writes, step.Source = true, s.lines.Project.Source(slowed.Slower(usual))
-			if step.Source != nil && err == nil {
+			if step.Source != nil { // also after an error: on a busy machine, the write can outlast its request
 				steps = append(steps, step)
 			}
 		}

@@ -78,7 +78,8 @@ func shellVariables(t Target) (shown, hidden []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(named)) {
 		value := values[name]
-		if line := name + "=" + value; (quoted[value] || isSwitch.MatchString(value)) && redact.New(t.Redact...).Text(line) == line {
+		isTaken := t.variables != nil && t.variables.Took(name) // then even a small number may be a secret
+		if line := name + "=" + value; (quoted[value] || !isTaken && isSwitch.MatchString(value)) && redact.New(t.Redact...).Text(line) == line {
 			shown = append(shown, name+"="+shellescape.Quote(value))
 		} else {
 			hidden = append(hidden, name)

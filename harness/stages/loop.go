@@ -10,8 +10,8 @@ import (
 // This file is the loop of a test. All routes have one tier before any has the next, so that the likeliest harm of
 // each route comes first, and a test that is stopped has still looked at each.
 
-// inTiers calls play for each tier, and tells its line; the verdict stands for that of the last. play returns the result of all routes so far, and the error
-// that has ended the test. After a stop, the table says how far the test has come.
+// inTiers calls play for each tier, and tells a line for each but the last, which the verdict follows. play returns the
+// result of all routes so far, and the error that has ended the test. After a stop, the table says how far the test has come.
 func inTiers(ctx context.Context, c *clock, tell func(string), play func(combined.Tier) (combined.Result, error)) (sofar combined.Result, err error) {
 	for _, tier := range combined.Tiers {
 		sofar, err = play(tier)

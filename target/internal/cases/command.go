@@ -32,7 +32,7 @@ func Program(t *testing.T) string {
 // Command prepares a program with further variables. The end of ctx interrupts it, so that it can stop its servers.
 func Command(ctx context.Context, dir string, env []string, program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir = dir
+	cmd.Dir, cmd.SysProcAttr = dir, ownSession()
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = time.Minute

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package cases
+
+import "syscall"
+
+func ownSession() *syscall.SysProcAttr { return nil }

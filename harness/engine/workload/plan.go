@@ -37,6 +37,22 @@ func KeysWithUser(in Input) (all []target.Sender, err error) {
 	return all, err
 }
 
+// Repeats is how many operations of a plan use a key that an earlier one of their phase has, and wait for their answer.
+// It needs no setup requests.
+func Repeats(in Input) (n int, err error) {
+	in.needs = func(target.Sender) {}
+	p, err := Build(in)
+	if err != nil {
+		return 0, err
+	}
+	for i, ph := range p.phases {
+		if ph.Keys > 0 && ph.Impatient == 0 {
+			n += max(0, int(p.Count(i))-ph.Keys)
+		}
+	}
+	return n, nil
+}
+
 // Plan is a workload with every operation fixed. It makes its operations again whenever they are read, so that a long plan takes little memory. A
 // Plan is safe for concurrent use.
 type Plan struct {

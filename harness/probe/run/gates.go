@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/idemstorm/idemstorm/harness/base/stats"
+	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/judge/invariant"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -64,10 +65,14 @@ func (o Options) gateFlags() (flags []string) {
 // planForGates puts the lead-in phases that the gates need before the workload, and saves the scenario. Faults that
 // follow events need the first phase for themselves.
 func (r *run) planForGates(context.Context) error {
-	phases := leadIns(r.Scenario, &r.Target, r.pace, r.Spread)
-	if len(phases) == 0 || r.onEvents {
-		return nil
+	if r.onEvents || len(leadIns(r.Scenario, &r.Target, r.pace, r.Spread, 0)) == 0 {
+		return nil // without counting the operations of a plan that may be long
 	}
+	repeats, err := workload.Repeats(r.input)
+	if err != nil {
+		return err
+	}
+	phases := leadIns(r.Scenario, &r.Target, r.pace, r.Spread, repeats)
 	r.Scenario.Workload.Phases = slices.Concat(phases, r.Scenario.Workload.Phases)
 	r.input.Spec = r.Scenario.Workload
 	return r.saveScenario()

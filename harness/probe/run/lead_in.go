@@ -26,8 +26,8 @@ const (
 )
 
 // leadIns returns the phases that give each gate of a scenario enough samples. They send ordinary requests before the first
-// fault. No phase can ask for answers such as "in flight", so their gates get none.
-func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread bool) (phases []workload.Phase) {
+// fault. No phase can ask for answers such as "in flight", so their gates get none. repeats is workload.Repeats.
+func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread bool, repeats int) (phases []workload.Phase) {
 	for _, g := range slices.Concat(s.Gates, errorGateAsQuantile(s.MaxErrors)) {
 		route, answer := invariant.SplitGroup(g.Group)
 		endpoint, found := t.Endpoint(cmp.Or(route, contract.ServiceRoute))
@@ -38,6 +38,9 @@ func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread
 		}
 		needed := float64(stats.SamplesNeeded(g.Quantile))
 		expected := expectedSamples(s, t, g.Group)
+		if !succeeds && route == "" && !disturbs(s) { // each answer is a sample
+			expected += float64(repeats)
+		}
 		if expected >= leastSamples*needed {
 			continue
 		}
@@ -110,7 +113,6 @@ func unusedName(s scenarios.Scenario, base string) string {
 // waits for its answer. Only a phase that repeats keys is sure to get replays.
 func expectedSamples(s scenarios.Scenario, t *target.Target, group string) (samples float64) {
 	route, answer := invariant.SplitGroup(group)
-	disturbs := len(s.Faults) > 0 || s.NeedsHold()
 	for _, ph := range s.Workload.Phases {
 		if (ph.Shape == "again") != (answer == contract.AnswerReplay) {
 			continue
@@ -121,7 +123,7 @@ func expectedSamples(s scenarios.Scenario, t *target.Target, group string) (samp
 		}
 		keys *= (1 - ph.Impatient) * (1 - ph.Refused) * shareOfMix(ph.Mix, t, route)
 		switch {
-		case ph.LeadIn, !disturbs:
+		case ph.LeadIn, !disturbs(s):
 			samples += keys
 		case group != invariant.Undisturbed:
 			samples += keys / 2 // the faults let some requests fail
@@ -129,6 +131,8 @@ func expectedSamples(s scenarios.Scenario, t *target.Target, group string) (samp
 	}
 	return samples
 }
+
+func disturbs(s scenarios.Scenario) bool { return len(s.Faults) > 0 || s.NeedsHold() }
 
 // shareOfMix is the share of a phase's requests that go to a route; 1 for the route "", which stands for all.
 func shareOfMix(mix map[string]int, t *target.Target, route string) float64 {

@@ -19,6 +19,7 @@ type sortedOperations struct {
 	open   []int64 // once for each execution that it may have had
 	failed []int64
 	mixed  bool
+	ofMain int // how many of done belong to the main route
 
 	told      effect.Told
 	successes [][]byte // the answer to each request that has succeeded
@@ -55,7 +56,8 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 		at := keyScope{user: o.User, endpoint: o.Endpoint, key: o.Key}
 		executions[at] = schedule.AddNew(executions[at], o.Execution)
 	}
-	disturbed := len(r.Scenario.Faults) > 0 || r.Scenario.NeedsHold()
+	main, _ := r.Target.Endpoint(contract.ServiceRoute)
+	disturbed := disturbs(r.Scenario)
 	failsOpen := disturbed && r.contract.Promise(contract.StoreUnreachable).Does == contract.Executes
 	for _, at := range scopes {
 		successes, seen := 0, len(executions[at])
@@ -70,7 +72,7 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 			repeatable := at.key == "" || route.Evidence.Orders == 0 && !route.Evidence.Charge || failsOpen && !shown
 			failedOpen := route.Tier == contract.TierOpen && q.metOutage // it may lack the row of its key, too
 			s.mixed = s.mixed || q.other && q.refused < q.attempts
-			open := len(s.open)
+			open, done := len(s.open), len(s.done)
 			switch {
 			case q.attempts == 0:
 			case q.refused == q.attempts && (successes > 0 || seen == 0 && !disturbed):
@@ -86,6 +88,9 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 				s.failed = append(s.failed, q.id)
 			default:
 				s.open = append(s.open, slices.Repeat([]int64{q.id}, max(1, seen))...)
+			}
+			if e, found := r.Target.Endpoint(q.route); found && e.Name() == main.Name() {
+				s.ofMain += len(s.done) - done
 			}
 			if set.Orders == nil {
 				s.tell(q, len(s.open)-open)

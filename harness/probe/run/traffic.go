@@ -43,7 +43,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		return nil
 	}
 	r.noteRanOut(traffic.Changes)
-	traffic.Faultless = len(r.Scenario.Faults) == 0 && !r.Scenario.NeedsHold()
+	traffic.Faultless = !disturbs(r.Scenario)
 	if r.observer.Facts().Spilled {
 		r.observer.Update(func(f *effect.Facts) { f.Traffic = &traffic })
 		if sofar, err := r.judgeSoFar(ctx); err != nil || sofar.Verdict.ByOwners {
@@ -60,7 +60,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	}
 	traffic.Operations = sorted.count()
 	sorted.addTold(&traffic)
-	if err := r.checkStart(ctx, traffic.Done); err != nil {
+	if err := r.checkStart(ctx, sorted.ofMain); err != nil {
 		return err
 	}
 	if len(r.Scenario.Faults) > 0 {
@@ -126,7 +126,7 @@ func (r *run) checkQuota(ctx context.Context) {
 	measure.CheckQuota(ctx, r.ops, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
 }
 
-// checkStart looks for rows that are missing after a fault has restarted a server. It then executes one more request,
+// checkStart looks for rows of the main route that are missing after a fault has restarted a server. It then executes one more request,
 // and starts the server once more, to see whether the start removes them.
 func (r *run) checkStart(ctx context.Context, executions int) error {
 	restarts := func(f fault.Spec) bool {

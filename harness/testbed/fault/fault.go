@@ -211,10 +211,19 @@ func (f *Fault) run(ctx context.Context, zero time.Time, rec Recorder) error {
 // in force for half as long as planned: a fault that heals at once meets no request.
 func (f *Fault) last(ctx context.Context, end time.Time) error {
 	err := wait(ctx, time.Now(), max(time.Until(end), (f.Spec.For-f.Spec.Lag)/2))
-	if provider, is := f.injector.(*providerInjector); is && err == nil {
-		return provider.awaitCall(ctx, f.heldBefore)
+	if a, is := f.injector.(awaiting); is {
+		const lookEvery = 10 * time.Millisecond
+		patience, hasHit := a.mayMiss(f.heldBefore)
+		for until := time.Now().Add(patience); err == nil && time.Now().Before(until) && !hasHit(); {
+			err = wait(ctx, time.Now(), lookEvery)
+		}
 	}
 	return err
+}
+
+// awaiting is an Injector that stays in force past its planned end, until it has hit something or its patience is over.
+type awaiting interface {
+	mayMiss(heldBefore time.Duration) (patience time.Duration, hasHit func() bool)
 }
 
 // Begin injects the fault. The strike is recorded before anything can be felt of it, and the begin when it is fully in force. A fault that could not be

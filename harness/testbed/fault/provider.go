@@ -39,18 +39,12 @@ type providerInjector struct {
 	patience      time.Duration // within which a job makes its next call; 0 if requests make the calls
 }
 
-// awaitCall keeps the fault in force until a job has made a call. held is how long an earlier fault may still hold that job.
-func (s *providerInjector) awaitCall(ctx context.Context, held time.Duration) error {
-	const lookEvery = 10 * time.Millisecond
-	if s.patience == 0 {
-		return nil
+// mayMiss implements awaiting. A job makes its next call only after what an earlier fault still holds.
+func (s *providerInjector) mayMiss(held time.Duration) (patience time.Duration, hasHit func() bool) {
+	if s.patience > 0 {
+		patience = s.patience + held
 	}
-	for until := time.Now().Add(s.patience + held); s.provider.Calls() == s.before && time.Now().Before(until); {
-		if err := wait(ctx, time.Now(), lookEvery); err != nil {
-			return err
-		}
-	}
-	return nil
+	return patience, func() bool { return s.provider.Calls() != s.before }
 }
 
 // Inject implements Injector.

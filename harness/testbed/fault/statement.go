@@ -68,6 +68,14 @@ func (s *statementInjector) Heal(context.Context) error { return control(s.paths
 // Hits implements Injector: statements that it acted on.
 func (s *statementInjector) Hits() int64 { return s.hit.Load() }
 
+// mayMiss implements awaiting. A service on a busy machine may send no statement for a while.
+func (s *statementInjector) mayMiss(time.Duration) (patience time.Duration, hasHit func() bool) {
+	if s.action.Verb == wire.Fail {
+		patience = 2 * time.Second
+	}
+	return patience, func() bool { return s.Hits() > 0 }
+}
+
 // Decide implements step.Controller.
 func (s *statementInjector) Decide(_ context.Context, at *step.Step) wire.Action {
 	if at.Raises == nil || !s.match.MatchString(at.SQL) {

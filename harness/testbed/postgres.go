@@ -130,6 +130,7 @@ type Database struct {
 	Standby   *postgres.Cluster // nil if the scenario has none
 	Front     *pgwire.Proxy     // if there is a standby, DSN leads through this proxy, so that a failover can redirect it
 	roles     *actorRoles       // nil if the server is not ours
+	mayEnd    bool              // by a fault or a failover
 	drop      func(context.Context) error
 }
 
@@ -150,12 +151,14 @@ var ErrDatabaseEnded = unreachable(errors.New("the test's PostgreSQL has ended b
 // WhileRunning returns a context that ends with a throwaway server which no fault strikes. The caller must call stop.
 func (d *Database) WhileRunning(ctx context.Context) (running context.Context, stop func()) {
 	running, end := context.WithCancelCause(ctx)
-	if d.Cluster != nil && !d.Exclusive {
-		ended := d.Cluster.Ended()
+	if cluster := d.Cluster; cluster != nil && !d.mayEnd {
+		ended := cluster.Ended()
 		go func() {
 			select {
 			case <-ended:
-				end(ErrDatabaseEnded)
+				if !cluster.Stopped() {
+					end(ErrDatabaseEnded)
+				}
 			case <-running.Done():
 			}
 		}()
@@ -206,7 +209,9 @@ func (p *Postgres) databaseFor(ctx context.Context, t target.Target, faults []fa
 	if fault.NeedsSmallDisk(faults) {
 		o.SmallDisk = smallDisk
 	}
-	return StartOwnDatabase(ctx, o, postgres.Replication(s.Standby))
+	d, err := StartOwnDatabase(ctx, o, postgres.Replication(s.Standby))
+	d.mayEnd = fails || s.Standby != ""
+	return d, err
 }
 
 // StartOwnDatabase starts a server for one database, and a standby if one is wanted. On an error it stops them.

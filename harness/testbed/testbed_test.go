@@ -129,22 +129,26 @@ func TestAFileThatARequestWritesIsNoticed(t *testing.T) {
 	}
 }
 
-func TestTheEndOfTheSharedServerEndsItsContext(t *testing.T) {
+func TestTheEndOfAServerEndsItsContext(t *testing.T) {
 	server, err := OpenPostgres(t.Context(), PostgresOptions{Fast: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	database, err := server.NewDatabase(t.Context())
-	if err != nil {
+	shared, errShared := server.NewDatabase(t.Context())
+	own, errOwn := StartOwnDatabase(t.Context(), server.own, "")
+	defer own.Drop(t.Context())
+	if err := errors.Join(errShared, errOwn); err != nil {
 		t.Fatal(err)
 	}
-	running, stop := database.WhileRunning(t.Context())
-	defer stop()
-	if err := errors.Join(running.Err(), database.Cluster.Kill()); err != nil {
-		t.Fatal(err)
-	}
-	if <-running.Done(); !errors.Is(context.Cause(running), ErrUnreachable) {
-		t.Errorf("it ends with %v", context.Cause(running))
+	for _, database := range []Database{shared, own} {
+		running, stop := database.WhileRunning(t.Context())
+		defer stop()
+		if err := errors.Join(running.Err(), database.Cluster.Kill()); err != nil {
+			t.Fatal(err)
+		}
+		if <-running.Done(); !errors.Is(context.Cause(running), ErrUnreachable) {
+			t.Errorf("it ends with %v", context.Cause(running))
+		}
 	}
 }

@@ -376,6 +376,13 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, startLimit)
 }
 
+// Stopped reports whether Stop was called.
+func (c *Cluster) Stopped() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.stopped
+}
+
 // Ended is closed when the server that runs now has ended.
 func (c *Cluster) Ended() <-chan struct{} {
 	c.mu.Lock()

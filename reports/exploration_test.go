@@ -170,7 +170,7 @@ func TestThePageSaysTheVerdictBeforeTheCommandBeforeTheCounterexample(t *testing
 	page := b.String()
 	for _, want := range []string{
 		"failed", "1 of 1234 schedules break an invariant", "a folder/schedule.json",
-		"INSERT INTO idempotency_keys", "waits for request 2, request 1", "✗ breaks the rule", "id 2, status filled", "All steps with their whole statements", "1,233", "others with the same result as one of them were left out", "&lt;select&gt;",
+		"INSERT INTO idempotency_keys", "waits for request 2, request 1", "✗ does the harm", "id 2, status filled", "All steps with their whole statements", "1,233", "others with the same result as one of them were left out", "&lt;select&gt;",
 	} {
 		at := strings.Index(page, want)
 		if at < 0 {

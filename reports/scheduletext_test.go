@@ -44,7 +44,7 @@ const drawing = `    REQUEST 1                                       REQUEST 2
   4 -> goes on: error 23505                         ✗ commits step 2
     = no answer                                     = 201 executed
 
-✗ Step 4 breaks the rule: the same request was executed more than once
+✗ Step 4 does the harm: the same request was executed more than once
   Expected     at most 1 execution
   Found        2 executions
   Details      It ran twice.

@@ -107,7 +107,7 @@ func (r runner) checkDemoWithoutSources(t *testing.T, program string) {
 	t.Helper()
 	r.put(t, "demo", filepath.Join(startedIn, repository, "cmd/scripts/demo"))
 	code, shown := r.run(t, "bash demo "+program)
-	want := regexp.MustCompile(`(?s)✓ duplicate-key-race +passed.* p99 .*breaks the rule: .*` +
+	want := regexp.MustCompile(`(?s)✓ duplicate-key-race +passed.* p99 .*does the harm: .*` +
 		`Both requests read .exists = false. \(steps 3 and 4\).*Failed +at-most-once.*runs/demo/index.html\n$`)
 	if code != 0 || !want.MatchString(shown) {
 		t.Errorf("exit code %d:\n%s", code, shown)

@@ -23,7 +23,7 @@ func TestAnOrderThatExecutesTwiceIsFoundAndShown(t *testing.T) {
 	if !r.failed || r.fatal {
 		t.Fatalf("failed %v, fatal %v: %s", r.failed, r.fatal, r.said.String())
 	}
-	r.mustSay(t, "FAILED", "at-most-once", "SELECT count(*)", "breaks the rule", "executed 2 times")
+	r.mustSay(t, "FAILED", "at-most-once", "SELECT count(*)", "does the harm", "executed 2 times")
 }
 
 func TestAServiceThatDoesNotStartIsNotExplored(t *testing.T) {

@@ -451,7 +451,7 @@ func OfReplay(part string) Cause {
 	return explain(replayWhole, nil, "The request was executed once, and the two answers differ in their %s.", part)
 }
 
-// Breaking is the index of the step that breaks the rule, or -1. For work that was done twice in SQL it is the commit of
+// Breaking is the index of the step that does the harm, or -1. For work that was done twice in SQL it is the commit of
 // the second row, and not what came after it, such as the release of a lock or the update of a session.
 func Breaking(s *schedule.Schedule) int {
 	last := 0

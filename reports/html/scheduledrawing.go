@@ -250,7 +250,7 @@ func (p *scheduleLayout) lines(v model.StepView) (out []boxLine) {
 		out = append(out, boxLine{Class: "bad", Head: wording.Cut("! conflicts", p.textWidth())})
 	}
 	if v.Marked {
-		out = append(out, boxLine{Class: "bad", Head: wording.Cut("✗ breaks the rule", p.textWidth())})
+		out = append(out, boxLine{Class: "bad", Head: wording.Cut("✗ does the harm", p.textWidth())})
 	}
 	return out
 }

@@ -353,7 +353,7 @@ func (s *ScheduleView) Alternative() string {
 			parts = append(parts, a.Name+" is "+a.Answered())
 		}
 		if v.Marked {
-			parts = append(parts, "this step breaks the rule")
+			parts = append(parts, "this step does the harm")
 		}
 	}
 	return wording.CutCounted("The steps in their order. "+strings.Join(parts, ". ")+".", Longest)

@@ -21,7 +21,7 @@ func ConflictingSteps(s *schedule.Schedule) []int {
 	return append(c.Steps, c.Cited...)
 }
 
-// BreakingStep is the index of the step that breaks the rule, or -1.
+// BreakingStep is the index of the step that does the harm, or -1.
 func BreakingStep(s *schedule.Schedule) int { return cause.Breaking(s) }
 
 // CrashAdvice says what was durable at a crash point, what was not, and what the retry did; "" if it breaks no rule.

@@ -61,7 +61,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		f := model.ScheduleFinding(s)
 		heading := f.Harm()
 		if marked >= 0 {
-			heading = fmt.Sprintf("Step %d breaks the rule: %s", marked+1, wording.Uncapitalize(heading))
+			heading = fmt.Sprintf("Step %d does the harm: %s", marked+1, wording.Uncapitalize(heading))
 		}
 		b.finding(heading, f)
 	}

@@ -26,7 +26,7 @@ type Violation struct {
 	Sentence  string `json:"sentence"`
 	Minor     bool   `json:"minor,omitempty"`   // it costs no money
 	Lasting   bool   `json:"lasting,omitempty"` // what shows it stays in the database, so that no later schedule is judged by the same rule
-	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what breaks the rule
+	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what does the harm
 	Expected  string `json:"expected,omitempty"`
 	Seen      string `json:"seen,omitempty"`    // instead of Expected
 	Charged   bool   `json:"charged,omitempty"` // charges at the payment provider show it
@@ -45,7 +45,9 @@ type Violation struct {
 	OfAnswer   bool `json:"of_answer,omitempty"`   // only an answer is wrong, and no contract promises another one
 
 	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; default: the invariant
-	Pair  string `json:"pair,omitempty"`  // the two routes that do them together, in the same form
+	// AfterFailure are those harms that a scenario has shown at a key without a race, in the same form.
+	AfterFailure string `json:"after_failure,omitempty"`
+	Pair         string `json:"pair,omitempty"` // the two routes that do them together, in the same form
 
 	Parts   Parts `json:"parts,omitzero"`     // of Harm and Sentence
 	OfTimer bool  `json:"of_timer,omitempty"` // a timer repeats the work, whatever the requests do

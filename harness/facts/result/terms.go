@@ -32,14 +32,21 @@ func (a Accepted) appliesIn(stage string) bool {
 const StageOfFailures = "crash-points"
 
 // hasTriggerOf keeps an accepted race from covering the same harm after a failure, and the other way round.
-func (a Accepted) hasTriggerOf(f Finding) bool {
-	return a.FoundBy == "" || f.AnyTrigger || (WholeStage(a.FoundBy) == StageOfFailures) == (WholeStage(f.Stage) == StageOfFailures)
+func (a Accepted) hasTriggerOf(f Finding, harm string) bool {
+	isOfFailure := WholeStage(a.FoundBy) == StageOfFailures
+	switch {
+	case a.FoundBy == "", a.FoundBy == f.Stage:
+		return true
+	case f.AnyTrigger:
+		return isOfFailure || !slices.Contains(SplitNames(f.AfterFailure), harm)
+	}
+	return isOfFailure == (WholeStage(f.Stage) == StageOfFailures)
 }
 
 // Covers reports whether an entry accepts one harm of a finding at its route.
 func Covers(a Accepted, f Finding, harm string) bool {
 	switch {
-	case !a.appliesIn(f.Stage), !a.hasTriggerOf(f):
+	case !a.appliesIn(f.Stage), !a.hasTriggerOf(f, harm):
 		return false
 	case len(a.Harms) == 0:
 		return slices.Contains(a.Checks, f.Invariant)

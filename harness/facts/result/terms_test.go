@@ -22,3 +22,13 @@ func TestAnAcceptedHarmCoversOnlyItsTrigger(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAcceptedRaceDoesNotCoverAKeyWithoutARace(t *testing.T) {
+	doubled := Violation{Harms: JoinNames(Doubled("orders"), Lost("mails")), AfterFailure: Lost("mails")}
+	for foundBy, unknown := range map[string]int{"explore": 1, "race": 1, StageOfFailures: 0, "outage": 0} {
+		accepted := []Accepted{{Harms: SplitNames(doubled.Harms), FoundBy: foundBy, Reason: "known"}}
+		if _, got := Acceptance(accepted, Finding{Violation: doubled, Stage: "outage", AnyTrigger: true}); len(got) != unknown {
+			t.Errorf("found by %s: %q is not accepted", foundBy, got)
+		}
+	}
+}

@@ -20,7 +20,8 @@ func (r *Run) Weigh() {
 		if f.Status != result.Violated || len(f.Violations) == 0 {
 			continue
 		}
-		first := result.Violation{Invariant: f.Invariant, Harms: f.Violations[0].Harms, OfAnswer: f.Violations[0].OfAnswer}
+		v := f.Violations[0]
+		first := result.Violation{Invariant: f.Invariant, Harms: v.Harms, AfterFailure: v.AfterFailure, OfAnswer: v.OfAnswer}
 		for _, route := range r.routesOf(*f) {
 			terms := r.Terms.At(route.Route, route.Endpoint)
 			terms.AnyTrigger = len(r.Faults) > 0

@@ -37,6 +37,9 @@ type Violation struct {
 
 	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; the first violation has those of all
 
+	AfterFailure string `json:"after_failure,omitempty"` // of the first violation: those harms that no race explains, in the same form
+	InTurn       bool   `json:"-"`                       // while it is judged: its key has met a fault, and its requests came one after the other
+
 	Parts result.Parts `json:"parts,omitzero"` // of Harm and Sentence
 }
 

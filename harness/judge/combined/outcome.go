@@ -84,7 +84,7 @@ func violationOf(invariant string, v verdict.Violation) schedule.Violation {
 	return schedule.Violation{
 		Invariant: invariant, Sentence: v.Sentence, Expected: v.Expected, Seen: v.Seen, Repeated: v.Repeated, Offer: v.Offer,
 		Harm: v.Harm, Witness: schedule.WitnessOf(v), Called: v.Called, Published: v.Published, InProgress: v.InProgress,
-		Harms: v.Harms, Parts: v.Parts, OfAnswer: v.OfAnswer,
+		Harms: v.Harms, AfterFailure: v.AfterFailure, Parts: v.Parts, OfAnswer: v.OfAnswer,
 	}
 }
 

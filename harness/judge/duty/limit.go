@@ -84,7 +84,7 @@ func (e Execution) assumedOfLimit() []string {
 	case e.Shown.Raised == Refused && !e.Stock.Unproven:
 		return []string{never + "a larger value was refused"}
 	case unclear != "" && !e.Repeats:
-		return []string{"a duplicate is also stopped when " + unclear + " has room for it. If that has a limit, begin with enough for two executions"}
+		return []string{"your check for duplicates stopped them, and not a limit of " + unclear + ". If it has one, begin with enough for two executions"}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/base/stats"
@@ -63,6 +64,14 @@ func addHarms(rows []verdict.Endpoint, c contract.Contract, findings []verdict.F
 		}
 		row.Doubled, row.Lost = violationsAt(row.Endpoint, "at-most-once", findings), violationsAt(row.Endpoint, "acked-durable", findings)
 	}
+}
+
+// keysOfRoutes sums the rows up. The keys that the plan gives to reads count only if a run has no others.
+func keysOfRoutes(rows []verdict.Endpoint, all int64) (sum int64) {
+	for _, row := range rows {
+		sum += row.Keys
+	}
+	return min(all, cmp.Or(sum, all))
 }
 
 // namesEachKey reports whether a finding leaves nothing open, and its violations name their routes and keys.

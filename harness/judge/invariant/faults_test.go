@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -180,4 +181,28 @@ func TestNoErrorFollowsTheEndOfTheErrors(t *testing.T) {
 			t.Fatalf("errors ended after %v", got)
 		}
 	})
+}
+
+func TestOnlyAKeyWithoutARaceShowsAHarmAfterAFailure(t *testing.T) {
+	for retriedAt, isAfterFailure := range map[int64]bool{155: false, 250: true} {
+		s := newStory()
+		s.strike(1, 0, storePath, 90, 100, 200)
+		op := s.order(k1, "a")
+		s.ask(op, 150, 160, contract.AnswerStoreDown)
+		s.ask(op, retriedAt, retriedAt+10, contract.AnswerFresh)
+		s.execute(op)
+		s.execute(op)
+		findings := Judge(s.input()).Findings
+		v := findings[slices.IndexFunc(findings, func(f verdict.Finding) bool { return f.Invariant == "at-most-once" })].Violations[0]
+		if v.Harms == "" || (v.AfterFailure == v.Harms) != isAfterFailure {
+			t.Errorf("retried at %d ms: of %q, %q follow a failure", retriedAt, v.Harms, v.AfterFailure)
+		}
+	}
+}
+
+func TestTheKeysOfARunAreThoseOfItsRoutes(t *testing.T) {
+	withReads, onlyReads := []verdict.Endpoint{{Keys: 5}, {}, {Keys: 4}}, []verdict.Endpoint{{}}
+	if a, b := keysOfRoutes(withReads, 12), keysOfRoutes(onlyReads, 12); a != 9 || b != 12 {
+		t.Errorf("%d and %d keys, want 9 and 12", a, b)
+	}
 }

@@ -70,6 +70,9 @@ func (r *checked) nameAll(id string, effects effectVerdict) {
 	if names != id {
 		r.violations[0].Harms = names
 	}
+	for _, name := range r.inTurn {
+		r.violations[0].AfterFailure = harms.JoinNames(r.violations[0].AfterFailure, cmp.Or(name, id))
+	}
 }
 
 // nameEffects adds the harms in the changes of a schedule whose verdict is decided without them.

@@ -15,6 +15,7 @@ type violation = verdict.Violation
 // checked is what one invariant has looked at and found.
 type checked struct {
 	harms    []string // of all violations, each once
+	inTurn   []string // likewise, of those that no race explains
 	routes   []string // likewise
 	perRoute []int64
 	mayFail  bool // one of them is more than a wrong answer
@@ -71,6 +72,10 @@ func (r *checked) addViolation(v violation) {
 	if !slices.Contains(r.harms, v.Harms) {
 		r.harms = append(r.harms, v.Harms)
 	}
+	if v.InTurn && !slices.Contains(r.inTurn, v.Harms) {
+		r.inTurn = append(r.inTurn, v.Harms)
+	}
+	v.InTurn = false
 	if !slices.Contains(r.routes, v.Endpoint) {
 		r.routes, r.perRoute = append(r.routes, v.Endpoint), append(r.perRoute, 0)
 	}

@@ -92,6 +92,7 @@ func (s *scope) violation(sentence string, shownBy ...*attempt) violation {
 		sentence += " " + h.String()
 	}
 	v := violation{Sentence: sentence, Key: s.key, User: s.user, Endpoint: s.endpoint}
+	v.InTurn = len(s.faults) > 0 && s.isInTurn()
 	shownBy = slices.DeleteFunc(slices.Clone(shownBy), func(a *attempt) bool { return a == nil })
 	slices.SortStableFunc(shownBy, func(a, b *attempt) int { return cmp.Compare(a.sent, b.sent) })
 	for _, a := range slices.Compact(shownBy) {
@@ -108,6 +109,17 @@ func (s *scope) violation(sentence string, shownBy ...*attempt) violation {
 		}
 	}
 	return v
+}
+
+// isInTurn reports whether each request had its answer before the next one was sent.
+func (s *scope) isInTurn() bool {
+	all := slices.SortedFunc(slices.Values(s.attempts()), func(a, b attempt) int { return cmp.Compare(a.sent, b.sent) })
+	for i := 1; i < len(all); i++ {
+		if before := &all[i-1]; !before.hasAnswer() || before.done > all[i].sent {
+			return false
+		}
+	}
+	return true
 }
 
 // attemptsOf are the attempts of the given operations; of a row without an operation, those that were acknowledged or not answered.

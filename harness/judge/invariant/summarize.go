@@ -72,6 +72,7 @@ func (t *totals) fill(in Input, run *verdict.Run) {
 	run.Faults, run.Windows = t.faults, t.faultTable(run.Verdict)
 	t.countRefusalsAsErrors(in)
 	addHarms(run.Endpoints, in.Contract, run.Verdict.Findings)
+	run.Counts.Keys = keysOfRoutes(run.Endpoints, run.Counts.Keys)
 	run.Late, run.Failures = t.late, t.failures.table()
 	run.Recovery = nil // for readers of run.json from before it had windows
 	for _, w := range run.Windows {

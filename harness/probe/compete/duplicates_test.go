@@ -223,7 +223,7 @@ func TestALimitHidesNoDuplicate(t *testing.T) {
 			". For a verdict, begin with enough for two executions."}
 	}
 	assumes := func(place string) []string {
-		return []string{"assumes: a duplicate is also stopped when " + place + " has room for it. If that has a limit, begin with enough for two executions"}
+		return []string{"assumes: your check for duplicates stopped them, and not a limit of " + place + ". If it has one, begin with enough for two executions"}
 	}
 	const retry, race = "a retry did the work again", "two duplicates at once both did the work"
 	hadRoom := []string{"done: duplicates with room left in titles.copies"}

@@ -113,7 +113,7 @@ func (r *recordedFaults) Fault(f history.Fault) { *r = append(*r, f) }
 func TestTheClockOfTheFaultsStartsAfterTheLeadIn(t *testing.T) {
 	zero := time.Now().Add(-time.Hour)
 	phases := []workload.Phase{{Name: "measure", LeadIn: true}, {Name: "traffic"}}
-	clock := newFaultClock(&fault.Timeline{}, zero, phases, false, 0)
+	clock := newFaultClock(&fault.Timeline{}, zero, phases, false)
 	clock.enter(t.Context(), zero, "measure", 0)()
 	stopped, stop := context.WithCancel(t.Context())
 	stop()

@@ -410,7 +410,7 @@ cases:
       curl: curl localhost:3000/copies/<route> --json '<body>'
       body: '{"title": "atlas", "reader": "ann", "copies": 2}'
       again: a retry did the work again when the test made room in
-      assumed: a duplicate is also stopped when
+      assumed: your check for duplicates stopped them
     cases:
       - name: a retry that only the empty stock refuses is asked about
         with: {route: take}

@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -35,6 +36,14 @@ type compareSide struct {
 	Letter, Name string
 	Run          verdict.Run
 	Lead         Lead
+}
+
+// Folder is Name for a page, which shows no path of the machine.
+func (s compareSide) Folder() string {
+	if !filepath.IsAbs(s.Name) {
+		return s.Name
+	}
+	return filepath.Join("…", filepath.Base(filepath.Dir(s.Name)), filepath.Base(s.Name))
 }
 
 // LatencyRow is one percentile of both runs with the drawing of its ratio.

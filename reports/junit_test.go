@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	joshdk "github.com/joshdk/go-junit"
-	jstemmer "github.com/jstemmer/go-junit-report/v2/junit"
 
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
@@ -16,7 +15,7 @@ import (
 // reading is what a parser made of a JUnit file: the status of each test case, by suite and name.
 type reading map[string]result.Status
 
-// parsers are of other projects: what two of them agree on, a CI server will read too.
+// parsers are a lenient one of another project, and a strict one: what both agree on, a CI server will read too.
 var parsers = map[string]func(text string) (reading, string, error){
 	"joshdk/go-junit": func(text string) (reading, string, error) {
 		suites, err := joshdk.Ingest([]byte(text))
@@ -33,8 +32,19 @@ var parsers = map[string]func(text string) (reading, string, error){
 		}
 		return out, failures, err
 	},
-	"jstemmer/go-junit-report": func(text string) (reading, string, error) {
-		var suites jstemmer.Testsuites
+	"encoding/xml": func(text string) (reading, string, error) {
+		var suites struct {
+			XMLName xml.Name `xml:"testsuites"`
+			Suites  []struct {
+				Name      string `xml:"name,attr"`
+				Testcases []struct {
+					Name    string  `xml:"name,attr"`
+					Failure *string `xml:"failure"`
+					Error   *string `xml:"error"`
+					Skipped *string `xml:"skipped"`
+				} `xml:"testcase"`
+			} `xml:"testsuite"`
+		}
 		err := xml.Unmarshal([]byte(text), &suites)
 		out, failures := reading{}, ""
 		for _, s := range suites.Suites {
@@ -43,7 +53,7 @@ var parsers = map[string]func(text string) (reading, string, error){
 				switch {
 				case c.Failure != nil:
 					status = result.Violated
-					failures += c.Failure.Data
+					failures += *c.Failure
 				case c.Error != nil:
 					status = result.Inconclusive
 				case c.Skipped != nil:

@@ -15,7 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/base/tempdir"
 )
 
-//go:embed preload/node.cjs preload/python/sitecustomize.py
+//go:embed preload/*.cjs preload/python/sitecustomize.py
 var files embed.FS
 
 // The files through which the preloads and the test talk.
@@ -54,6 +54,7 @@ func Write() (*Preloads, error) {
 		// Node does not start without its preload, and a start command may change the user.
 		os.Chmod(folder.Path, 0o711),
 		os.Chmod(p.path(nodeFile), 0o644),
+		os.Chmod(p.path("schedulers.cjs"), 0o644),
 	)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("write the preloads for Node and Python: %w", err), p.Close())

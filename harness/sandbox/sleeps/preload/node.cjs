@@ -95,21 +95,38 @@ function listen() {
 
 const libraries = new Set()
 
-// logLibraries names the packages behind a timer, since one of them may be a scheduler.
-function logLibraries(frames) {
-  for (const frame of frames) {
-    const [, name] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(frame.getFileName() || '') || []
-    if (name && !libraries.has(name)) log('library', 0, name)
+// addJob lets the job of a scheduler count as an interval.
+function addJob(site, ms, run) {
+  listen()
+  log('every', ms, site)
+  running.add({ site, lasts: ms, due: now() + ms, fire: (ahead = 0) => soon(() => tick(site, ahead, run)) })
+}
+
+let siteOfJob = () => undefined
+try {
+  siteOfJob = require('./schedulers.cjs')({ log, addJob, soon: global.setImmediate })
+} catch (_) {} // schedulers then stay libraries whose jobs the test waits for
+
+// siteInLibrary is that of a job of a scheduler. For any other timer, it names the packages, since one may be a scheduler.
+function siteInLibrary(frames, ms) {
+  const packages = frames.map((frame) => placeOf(frame).file).flatMap((file) => {
+    const [, name] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file) || []
+    return name ? [{ name, file }] : []
+  })
+  const site = siteOfJob(packages, ms)
+  for (const { name } of site === undefined ? packages : []) {
+    if (!libraries.has(name)) log('library', 0, name)
     libraries.add(name)
   }
+  return site
 }
 
 // begin returns nothing for a timer that is to be left alone. Its caller adds the function fire.
 function begin(called, ms, kindOf) {
   try {
     const frames = ms >= LEAST_MS && callersOf(called)
-    const site = frames && siteOf(frames)
-    if (!site) return frames ? logLibraries(frames) : undefined
+    const site = frames && (siteOf(frames) || siteInLibrary(frames, ms))
+    if (!site) return undefined
     const short = readFileSync(path.join(__dirname, 'short'), 'utf8').split('\n').includes(site)
     const [first, last] = kindOf(frames)
     listen()

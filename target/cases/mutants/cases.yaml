@@ -18,7 +18,7 @@ cases:
       # The balance is read without a lock, so two different transfers overdraw the account.
       - {name: row-lock, env: {WITHOUT: row-lock}, exit: 1, says: accounts.balance is -500 instead of 0}
       # The writes share no transaction, so a fault leaves a transfer whose money never arrives.
-      - {name: transaction, env: {WITHOUT: transaction}, exit: 1, says: "lost work: accounts.balance"}
+      - {name: transaction, env: {WITHOUT: transaction}, exit: 1, says: "lost work: 0 moved between rows of accounts.balance"}
       # The answer does not wait for the commit, so a failed commit loses a confirmed transfer.
       # The answer and the commit leave at the same moment. If the commit arrives first, only a fault shows the harm.
       - {name: answer-after-commit, env: {WITHOUT: answer-after-commit}, exit: 1, matches: &early 'before\s+its\s+work\s+was\s+saved|its\s+work\s+was\s+lost'}

@@ -155,7 +155,7 @@ func reachedBy(ctx context.Context, from record.Source, heard record.Recording, 
 	ofServer, _ := os.ReadFile(bed.Replicas[0].Log())
 	logged := string(ofServer) + string(ofCommand)
 	lacksTables := tableless && !r.UsesFile && len(heard.Kept) == 0 || preflight.NamesMissingTable(logged)
-	r.Missing = preflight.MissingTable(logged)
+	r.Missing, r.PortClash = preflight.MissingTable(logged), preflight.NamesPortClash(string(ofServer))
 	if r.Routes > 0 && !reachesOutside(bed.Target) {
 		r.Untaken = testbed.AwaitWorkers(ctx, bed)
 	}

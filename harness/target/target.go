@@ -158,7 +158,7 @@ type Start struct {
 	DatabaseEnv string              `yaml:"database_env"` // variable for the database URL, or none to set no variable; default DATABASE_URL
 	StoreEnv    string              `yaml:"store_env"`    // variable for a separate URL of the database that stores the keys, so that it can fail alone
 	RedisEnv    string              `yaml:"redis_env"`    // variable for the address (host:port) of a Redis server
-	PortEnv     string              `yaml:"port_env"`     // variable for the port to listen on; default PORT
+	PortEnv     string              `yaml:"port_env"`     // variable for the port to listen on, or none; default PORT
 	Port        int                 `yaml:"port"`         // in the sealed network: the port on which every process listens; default: a free one, or the only one that it opens
 	OneProcess  bool                `yaml:"one_process"`  // the server cannot run as several processes
 	Replicas    int                 `yaml:"replicas"`     // number of processes; default: what the scenario says, usually 2
@@ -172,7 +172,7 @@ type Start struct {
 	Superuser *bool `yaml:"superuser"` // the service's role in PostgreSQL is a superuser; default: unless a table forces row-level security
 }
 
-// NoVariable is the Start.DatabaseEnv of a service that gets no URL.
+// NoVariable is the Start.DatabaseEnv of a service that gets no URL, and the Start.PortEnv of one that gets no port.
 const NoVariable = "none"
 
 // Command is a command line.

@@ -114,7 +114,7 @@ func (t Target) validateStart() error {
 		return fmt.Errorf("start.ready: %q is neither a path nor tcp; write a path that answers 2xx, such as /healthz, or tcp, or http for any answer but 503", s.Ready)
 	case unix.SignalNum(s.Stop) == 0:
 		return fmt.Errorf("start.stop: %q is no signal; write SIGTERM, SIGINT or SIGQUIT", s.Stop)
-	case s.PortEnv == s.DatabaseEnv:
+	case s.PortEnv == s.DatabaseEnv && s.PortEnv != NoVariable:
 		return fmt.Errorf("start.port_env: %q takes the database's URL already; write another", s.PortEnv)
 	}
 	for _, variable := range []struct{ field, name, example string }{

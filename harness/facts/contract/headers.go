@@ -57,7 +57,7 @@ func (c *Contract) RoleOf(name string) HeaderRole {
 
 // Reads reports whether the meaning of an answer with this status may depend on a header, so that it must be recorded.
 func (m *Meanings) Reads(status int, name string) bool {
-	if status/100 == 3 && name == "Location" {
+	if status/100 == 3 && name == "Location" || status == http.StatusAccepted && name == "Retry-After" {
 		return true
 	}
 	for _, list := range [...][]Match{m.Success, m.Refusal, m.TryAgain, m.SuccessOrError} {

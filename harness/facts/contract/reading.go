@@ -97,6 +97,9 @@ func (c *Contract) Read(a Received) Reading {
 		if m.Undeclared == ByControls && status == http.StatusOK {
 			status = cmp.Or(streamedStatus(a.Body), status)
 		}
+		if m.Undeclared == ByControls && m.asksToComeAgain(a) {
+			return Reading{Answer: AnswerTryAgain, Status: http.StatusConflict}
+		}
 		if m.Undeclared == ByControls && Success(status) && !m.looksLikeSuccess(a) {
 			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: HasProtocolError(a.Body)}
 		}
@@ -123,6 +126,13 @@ func (m *Meanings) declared(a Received) (answer Answer) {
 	look(m.Refusal, AnswerRejected)
 	look(m.Success, AnswerDone)
 	return answer
+}
+
+// asksToComeAgain reports whether a route that usually finishes its work has answered 202 with Retry-After.
+func (m *Meanings) asksToComeAgain(a Received) bool {
+	controls := m.Controls[a.Route]
+	mayAccept := func(s shape) bool { return s[promptPart] == part{} }
+	return a.Status == http.StatusAccepted && a.header("Retry-After") != "" && len(controls) > 0 && !slices.ContainsFunc(controls, mayAccept)
 }
 
 func (m *Meanings) looksLikeSuccess(a Received) bool {

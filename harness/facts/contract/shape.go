@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,6 +33,7 @@ const (
 	pathPart   = "path "   // before the number of a segment
 	memberPart = "json "   // before the member's path
 	failedPart = "failed " // before the place of a call that has failed in a batch
+	promptPart = "prompt"  // no control had the status 202
 
 	deepestMember = 5
 )
@@ -130,6 +132,9 @@ func newShape(first, second Received) shape {
 			p.Value = anyValue
 		}
 		s[name] = p
+	}
+	if first.Status != http.StatusAccepted && second.Status != http.StatusAccepted {
+		s[promptPart] = part{Optional: true}
 	}
 	return s
 }

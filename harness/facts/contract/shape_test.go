@@ -37,3 +37,19 @@ func TestATokenMayChangeAlthoughBothControlsHadTheSame(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnUnusual202WithRetryAfterAsksToComeAgain(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		usual   int
+		headers []string
+		want    bool
+	}{{201, []string{"Retry-After: 2"}, true}, {201, nil, false}, {202, []string{"Retry-After: 2"}, false}} {
+		c := Contract{Meanings: Meanings{Undeclared: ByControls}}
+		c.Learn(Received{Status: tc.usual, Body: []byte(`{"id": 1}`)}, Received{Status: tc.usual, Body: []byte(`{"id": 2}`)})
+		read := c.Read(Received{Status: 202, Headers: tc.headers, Body: []byte(`{"id": 3}`)})
+		if (read.Answer == AnswerTryAgain) != tc.want {
+			t.Errorf("%+v: it is read as %v", tc, read.Answer)
+		}
+	}
+}

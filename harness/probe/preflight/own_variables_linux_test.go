@@ -36,3 +36,25 @@ func TestTheVariableIsTakenBackOnlyForADatabaseOfTheUser(t *testing.T) {
 		}
 	}
 }
+
+func TestThePortIsTakenBackOnlyIfThatEndsAClash(t *testing.T) {
+	served, clash := Reached{Progress: Served}, Reached{Progress: Served, PortClash: true}
+	for name, c := range map[string]struct {
+		with, without Reached
+		want          string
+	}{
+		"the wrong server has it": {Reached{Progress: Refused, PortClash: true}, served, "none"},
+		"the other server ends":   {clash, served, "none"},
+		"a debugger clashes":      {clash, clash, "PORT"},
+		"it needs the variable":   {clash, Reached{}, "PORT"},
+		"nothing clashes":         {served, served, "PORT"},
+	} {
+		s := searchIn(t, "", nil, map[string]Reached{"": c.with})
+		s.Try = func(tried Candidate) Reached {
+			return map[string]Reached{"PORT": c.with, "none": c.without}[tried.Target.Start.PortEnv]
+		}
+		if run(t, s); s.Best.Target.Start.PortEnv != c.want {
+			t.Errorf("%s: the variable is %s", name, s.Best.Target.Start.PortEnv)
+		}
+	}
+}

@@ -31,6 +31,7 @@ type Reached struct {
 	UsesServer  bool          // the service has used an SQL server
 	UsesFile    bool          // it has opened a database in a file
 	Wipes       bool          // it has dropped or emptied a table while it started
+	PortClash   bool          // a process of its command has found its port taken
 
 	Err       error  // of a testbed that did not open
 	LastError string // in the words of the service or its database; "" for none
@@ -52,7 +53,7 @@ func Unopened(err error) Reached {
 		return Reached{Progress: LacksTables, Err: err, Missing: MissingTable(err.Error())}
 	}
 	mayLackTables := errors.Is(err, process.ErrNotReady) || errors.As(err, new(target.SchemaError))
-	return Reached{Progress: NotStarted, Err: err, NoGuesses: !mayLackTables}
+	return Reached{Progress: NotStarted, Err: err, NoGuesses: !mayLackTables, PortClash: NamesPortClash(err.Error())}
 }
 
 var (

@@ -19,6 +19,7 @@ type remedy struct {
 var remedies = []remedy{
 	{apply: (*Setup).leaveOutCompanion},
 	{apply: (*Setup).addLacks},
+	{apply: (*Setup).takeBackPort},
 	{apply: (*Setup).takeBackProcesses},
 	{apply: (*Setup).findWorkers, guesses: true},
 	{apply: (*Setup).findOwnLogin, guesses: true},

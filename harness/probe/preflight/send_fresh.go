@@ -199,7 +199,7 @@ func beginsToAnswer(ctx context.Context, base string, within time.Duration) bool
 func (c *targetCheck) noteReached(r *refusal, sent *sentSQL) {
 	sent.mu.Lock()
 	defer sent.mu.Unlock()
-	c.reached = Reached{Progress: Refused, UsesServer: len(sent.steps) > 0, UsesFile: testbed.UsesDatabaseFile(c.Bed)}
+	c.reached = Reached{Progress: Refused, UsesServer: len(sent.steps) > 0, UsesFile: testbed.UsesDatabaseFile(c.Bed), PortClash: hasPortClash(c.Bed)}
 	if r != nil {
 		c.reached.LastError, c.reached.Missing = cmp.Or(r.storeError, r.logged), MissingTable(r.allWords())
 	}

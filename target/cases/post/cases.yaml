@@ -59,6 +59,29 @@ cases:
       - {name: pays twice, env: {BROKEN: 1}, exit: 1, says: tills.cents}
       - {name: pays once, sets: rules, env: {BROKEN: ""}, exit: 0, says: failures in its job}
 
+  - name: a 202 after a failure
+    write:
+      idemstorm.yaml: |
+        <post>
+        <node>
+        request: {path: /couriers, body: {cents: 740}}
+    run: idemstorm test --only crash-points
+    cases:
+      - {name: is a promise, env: {BROKEN: 1}, exit: 1, says: 0 new rows in fares}
+      - {name: may ask to come again, env: {BROKEN: ""}, exit: 0, says: Passed}
+
+  - name: two servers of one command both read PORT
+    write:
+      both.sh: |
+        node -e "require('http').createServer((_, to) => to.writeHead(404).end()).listen(process.env.PORT ?? 8472, '127.0.0.1', () => require('child_process').spawn('node', ['server.js'], {stdio: 'inherit'}))"
+      idemstorm.yaml: |
+        <post>
+        start: {command: [sh, both.sh], port: 8471, downloads: false}
+        <parcel>
+    run: idemstorm test --only explore
+    exit: 0
+    says: "port_env: none"
+
   - name: a scheduler that is only named costs no wait
     before: npm pkg set dependencies.node-cron=4
     write:

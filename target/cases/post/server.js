@@ -18,6 +18,14 @@ const routes = {
     return [label.state === 'bought' ? 201 : 502, { state: label.state }];
   },
 
+  // If the charge fails, the client is asked to come again. BROKEN does not ask, so nobody charges it.
+  async '/couriers'(key, { cents }) {
+    await db.query('INSERT INTO parcels (key, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, cents]);
+    const { rows: [parcel] } = await db.query('SELECT id FROM parcels WHERE key = $1', [key]);
+    return db.query('INSERT INTO fares (parcel, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING', [parcel.id, cents])
+      .then(() => [201, parcel], () => [202, parcel, BROKEN ? {} : { 'Retry-After': 1 }]);
+  },
+
   // The till is empty, so each refund is only logged as declined.
   async '/refunds'(key, { cents }) {
     await db.query(`INSERT INTO labels (key, state) VALUES ($1, 'declined') ON CONFLICT DO NOTHING`, [key]);
@@ -40,6 +48,6 @@ const routes = {
 };
 
 require('node:http').createServer(async (request, response) => {
-  const [status, body] = await json(request).then((sent) => routes[request.url](request.headers['idempotency-key'], sent)).catch(() => [500, {}]);
-  response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
-}).listen(process.env.PORT, '127.0.0.1');
+  const [status, body, headers] = await json(request).then((sent) => routes[request.url](request.headers['idempotency-key'], sent)).catch(() => [500, {}]);
+  response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(JSON.stringify(body));
+}).listen(process.env.PORT ?? 8471, '127.0.0.1');

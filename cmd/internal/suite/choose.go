@@ -15,9 +15,18 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// counterparts are the general scenarios that stand in for scenarios of the bundled server. Most services keep their
-// keys beside their orders, so the outage of their key store is that of their database.
-var counterparts = map[string]string{"store-outage": "outage"}
+// counterpart is the general scenario that stands in for one of the bundled server; "" for none. Most services keep their
+// keys beside their orders, so the outage of their key store is that of their database. One without a database server
+// still gets the kill of that outage, which also ends an SQLite inside it.
+func counterpart(name string, t target.Target) string {
+	switch {
+	case name != "store-outage":
+		return ""
+	case t.Running() || t.UsesSQL() || len(t.Stores) > 0:
+		return "outage"
+	}
+	return "crash"
+}
 
 // furtherOutages join the quick suite for a service that has such a store or provider.
 var furtherOutages = []string{"redis-outage", "stores-outage", providerOutage}
@@ -31,9 +40,9 @@ func suiteFor(name string, t target.Target) ([]scenarios.Scenario, error) {
 		return nil, err
 	}
 	for i, s := range suite {
-		other, has := counterparts[s.Name]
+		other := counterpart(s.Name, t)
 		isListed := slices.ContainsFunc(suite, func(s scenarios.Scenario) bool { return s.Name == other })
-		if !has || isListed || s.CheckTarget(t) == nil {
+		if other == "" || isListed || s.CheckTarget(t) == nil {
 			continue
 		}
 		if suite[i], err = scenarios.Find(other); err != nil {

@@ -19,7 +19,8 @@ import (
 // Scripts read the folders of these scenarios, so a service keeps each one that it can run.
 func TestTheQuickSuiteGivesEachServiceAnOutage(t *testing.T) {
 	const shop = "start: {command: [./shop]}\nrequest: {path: /orders}\nevidence: {executions: SELECT key FROM orders}\n"
-	for file, outage := range map[string]string{shop: "outage", string(orderserver.TargetFile): "store-outage"} {
+	const inFile = "version: 6\nstart: {command: [./shop]}\nrequest: {path: /orders}\nstores: {DATABASE: sqlite}\n"
+	for file, outage := range map[string]string{shop: "outage", inFile: "crash", string(orderserver.TargetFile): "store-outage"} {
 		described, err := target.Embedded("service", []byte(file))
 		if err != nil {
 			t.Fatal(err)

@@ -86,6 +86,13 @@ cases:
         run: idemstorm test sqlite.yaml --only crash-points,race
         exit: 0
         says: "Not checked: the orders of the statements to SQLite"
+      - name: the quick suite has a verdict
+        sets: rules
+        copy: testdata/sqlite.yaml
+        run: idemstorm run sqlite.yaml --suite quick
+        cases:
+          - {name: correct, env: {BROKEN: ""}, exit: 0, says: crash}
+          - {name: broken, env: {BROKEN: 1}, exit: 1, says: orders}
       - name: a sealed service gets a copy of the database in its folder
         write:
           own.yaml: |

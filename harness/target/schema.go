@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/target/sqlschema"
 )
@@ -78,11 +79,17 @@ type SchemaError struct{ error }
 
 func (e SchemaError) Unwrap() error { return e.error }
 
+const undefinedFunction = "42883"
+
 func schemaError(field string, scripts int, err error) error {
 	err = SchemaError{err}
 	if missingExtension.MatchString(err.Error()) {
 		return fmt.Errorf("%s: %w; the test runs the PostgreSQL of this machine, so install the extension there, "+
 			"or name a PostgreSQL that has it with --pg-bin", field, err)
+	}
+	if strings.Contains(err.Error(), "(SQLSTATE "+undefinedFunction+")") {
+		return fmt.Errorf("%s: %w; if that needs a newer PostgreSQL than the test has found, name its programs with --pg-bin, "+
+			"or its image in your Compose file; otherwise create it first", field, err)
 	}
 	if field == "schema.compose" {
 		return fmt.Errorf("%s: %w; correct that script, or remove this field and create the tables with schema.file or schema.command", field, err)

@@ -12,6 +12,7 @@ func TestAMissingExtensionIsNoMistakeInTheSchema(t *testing.T) {
 	for text, want := range map[string]string{
 		`schema.sql:1: ERROR: extension "vector" is not available`:                                "install the extension",
 		`ERROR: could not open extension control file "/share/extension/vector.control": No such`: "install the extension",
+		`schema.sql:1: ERROR: function uuidv7() does not exist (SQLSTATE 42883)`:                  "--pg-bin",
 		`schema.sql:1: ERROR: type "vector" does not exist`:                                       "correct it",
 	} {
 		if got := schemaError("schema.file", 1, errors.New(text)).Error(); !strings.Contains(got, text) || !strings.Contains(got, want) {

@@ -33,7 +33,7 @@ const (
 	pathPart   = "path "   // before the number of a segment
 	memberPart = "json "   // before the member's path
 	failedPart = "failed " // before the place of a call that has failed in a batch
-	promptPart = "prompt"  // no control had the status 202
+	promptPart = "prompt"  // only in Meanings.Controls: none had the status 202
 
 	deepestMember = 5
 )
@@ -133,9 +133,6 @@ func newShape(first, second Received) shape {
 		}
 		s[name] = p
 	}
-	if first.Status != http.StatusAccepted && second.Status != http.StatusAccepted {
-		s[promptPart] = part{Optional: true}
-	}
 	return s
 }
 
@@ -207,6 +204,9 @@ func (c *Contract) Contradicts(first, later Received) bool {
 // whether they name their result; if not, requests with other bodies need controls of their own.
 func (c *Contract) Learn(first, second Received) (namesResult bool) {
 	s := newShape(first, second)
+	if first.Status != http.StatusAccepted && second.Status != http.StatusAccepted {
+		s[promptPart] = part{Optional: true}
+	}
 	m := &c.Meanings
 	if !slices.ContainsFunc(m.Controls[first.Route], func(known shape) bool { return maps.Equal(known, s) }) {
 		controls := map[string][]shape{} // copies of the contract keep theirs

@@ -1,7 +1,9 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -30,6 +32,7 @@ type login struct {
 	values  map[string]string // as at first
 	gave    map[int][]string  // the names of the tokens and cookies among them, by the place of their request
 	tried   time.Time         // when it was last sent
+	away    time.Time         // since when it has failed without a refusal; zero if it has not
 
 	ofKey    bool
 	recorded *target.Relogin // nil if the testbed has sent it
@@ -42,6 +45,7 @@ type Logins struct {
 	current atomic.Pointer[strings.Replacer] // nil before the first renewal
 	off     atomic.Bool
 	late    atomic.Bool // a request has met an expiry since Refresh
+	wasAway atomic.Bool // see WasAway
 
 	mu     sync.Mutex // guards the following
 	all    []*login
@@ -57,6 +61,8 @@ func newLogins(b *Testbed) *Logins {
 const (
 	// shortestToken is for how long a token is taken to last at least. An earlier 401 has another cause.
 	shortestToken = time.Second
+	// longestAway is for how long requests wait for a log-in that fails.
+	longestAway = 30 * time.Second
 	// keysWithLogin bounds the log-ins of single keys that are kept, the latest ones.
 	keysWithLogin = 32
 )
@@ -180,6 +186,20 @@ func (l *Logins) Renew(ctx context.Context, headers string) bool {
 	return l.Current(headers) != headers
 }
 
+// IsAway reports whether the log-in for a token in some headers has lately failed without a refusal.
+func (l *Logins) IsAway(headers string) bool {
+	if l == nil || l.off.Load() {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.Current(headers) != headers ||
+		slices.ContainsFunc(l.all, func(done *login) bool { return time.Since(done.away) < longestAway && l.isIn(headers, done) })
+}
+
+// WasAway reports whether IsAway has ever held.
+func (l *Logins) WasAway() bool { return l != nil && l.wasAway.Load() }
+
 // addRecorded adds the log-in of a recording, once its token has worked.
 func (l *Logins) addRecorded() {
 	r := target.ReloginOf(l.bed.Target)
@@ -245,11 +265,16 @@ func (l *Logins) logIn(ctx context.Context, done *login) {
 	client := newSetupClient()
 	defer client.CloseIdleConnections()
 	client.Timeout = setupWithin
+	var away time.Time
 	for _, place := range slices.Sorted(maps.Keys(done.gave)) {
 		names, old := done.gave[place], l.renew(done.values)
 		sent := maps.Clone(old)
 		maps.DeleteFunc(sent, func(name, _ string) bool { return slices.Contains(names, name) })
 		saved, err := l.bed.sendSetupOf(ctx, done.of, client, place, done.account.Headers, target.Values{Key: done.key, Saved: sent})
+		if refused, _ := errors.AsType[refusedStep](err); errors.Is(err, ErrUnreachable) || refused.status >= http.StatusInternalServerError {
+			away = cmp.Or(done.away, time.Now())
+			l.wasAway.Store(true)
+		}
 		for _, name := range names {
 			if err == nil && saved[name] != old[name] && saved[name] != "" && old[name] != "" {
 				l.bed.Target.Redactor().Learn(http.Header{"Authorization": {saved[name]}})
@@ -257,7 +282,7 @@ func (l *Logins) logIn(ctx context.Context, done *login) {
 			}
 		}
 	}
-	done.tried = time.Now()
+	done.tried, done.away = time.Now(), away
 }
 
 func (l *Logins) replace(old, now string) {

@@ -13,6 +13,8 @@ import (
 type Logins interface {
 	// Renew follows a 401 for a request with some headers. It reports whether one of their tokens has a successor.
 	Renew(ctx context.Context, headers string) bool
+	// IsAway reports whether the log-in for one of their tokens has just failed without a refusal, as in an outage.
+	IsAway(headers string) bool
 	Renewed() bool
 	Current(header string) string
 }
@@ -30,7 +32,16 @@ func (d *driver) loggedIn(o *history.Operation) *history.Operation {
 	return &renewed
 }
 
-// hasExpired reports whether an attempt was refused for a token that has now been replaced.
+// hasExpired reports whether an attempt was refused for a token that has now been replaced. It waits for a log-in that
+// a fault has struck: that 401 says nothing about the operation.
 func (d *driver) hasExpired(ctx context.Context, sent *history.Operation, a *history.Attempt) bool {
-	return a.Status == http.StatusUnauthorized && d.Logins != nil && d.Logins.Renew(ctx, fmt.Sprint(sent.Headers))
+	if a.Status != http.StatusUnauthorized || d.Logins == nil {
+		return false
+	}
+	for headers := fmt.Sprint(sent.Headers); !d.Logins.Renew(ctx, headers); d.sleep(ctx, d.now()+int64(defaultEvery)) {
+		if ctx.Err() != nil || !d.Logins.IsAway(headers) {
+			return false
+		}
+	}
+	return true
 }

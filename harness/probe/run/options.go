@@ -80,6 +80,7 @@ type Options struct {
 
 	lender         *Lender // nil when shares are merged
 	waitsForClaims bool    // see claimAgeing
+	renewsFirst    bool    // see mayBeOfExpiry
 }
 
 // Send is loadgen.Run for a plan that can be shared out.

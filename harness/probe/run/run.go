@@ -41,6 +41,10 @@ func On(ctx context.Context, lender Lender, o Options) (judged verdict.Run, stru
 		asked.waitsForClaims, lender.run = true, nil
 		return On(ctx, lender, asked)
 	}
+	if err == nil && ctx.Err() == nil && !lender.Shares && lender.run.mayBeOfExpiry(judged.Verdict) {
+		asked.renewsFirst, lender.run = true, nil
+		return On(ctx, lender, asked)
+	}
 	return judged, struck, err
 }
 

@@ -65,6 +65,9 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if err != nil {
 		return err
 	}
+	if r.renewsFirst {
+		r.bed.Logins.RenewAll(ctx)
+	}
 	r.watchCalls(ctx)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -135,7 +138,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if remote {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
-		config.Enter, config.Admit = clock.enter, timeline.Admit
+		config.Enter, config.Admit = r.renewingFirst(clock.enter), timeline.Admit
 		shown, endShown := r.showingLive(atGate.watching(striking, config))
 		sent, err = loadgen.Run(ctx, r.stoppingAtLimit(shown, stop))
 		endShown()

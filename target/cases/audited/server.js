@@ -1,6 +1,6 @@
 // An order service after ADR-0138. Its trades hold no key, and one table audits trades and replays. MISTAKE chooses a fault:
 //   audit  a replay writes the journal entry of a trade
-//   split  the trade commits first, and a second commit completes its key
+//   split  the trade commits first, and a second commit completes its key. A retired key stays so, or a late duplicate would trade again
 const http = require('node:http')
 const { createHash } = require('node:crypto')
 const { json } = require('node:stream/consumers')
@@ -19,7 +19,9 @@ async function duplicate(key, digest) {
     await db.query('INSERT INTO journal (event, digest) VALUES ($1, $2)', [mistake === 'audit' ? 'trade.booked' : 'trade.resent', digest])
     return [201, { ...old.answer, idempotency_replayed: true }]
   }
-  const freed = old?.stale && (await db.query("DELETE FROM claims WHERE id = $1 AND state = 'in_flight'", [old.id])).rowCount
+  if (old?.state === 'retired') return refusal(409, 'idempotency_previous_failed')
+  const retire = mistake === 'split' ? "UPDATE claims SET state = 'retired'" : 'DELETE FROM claims'
+  const freed = old?.stale && (await db.query(`${retire} WHERE id = $1 AND state = 'in_flight'`, [old.id])).rowCount
   return refusal(409, freed ? 'idempotency_previous_failed' : 'idempotency_in_flight')
 }
 

@@ -13,7 +13,7 @@ const lookForOpen = time.Second
 // left after the traffic.
 func (r *run) watchTransactions(ctx context.Context) (stop func()) {
 	database := r.bed.Inspector()
-	if len(r.Scenario.Faults) > 0 || r.Scenario.NeedsHold() || database == nil || len(r.bed.Companions) > 0 {
+	if disturbs(r.Scenario) || database == nil || len(r.bed.Companions) > 0 {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(ctx)

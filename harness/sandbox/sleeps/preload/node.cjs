@@ -107,7 +107,7 @@ try {
   siteOfJob = require('./schedulers.cjs')({ log, addJob, soon: global.setImmediate })
 } catch (_) {} // schedulers then stay libraries whose jobs the test waits for
 
-// siteInLibrary is that of a job of a scheduler. For any other timer, it names the packages, since one may be a scheduler.
+// siteInLibrary returns the site of a scheduler's job. For any other timer, it names the packages, since one may be a scheduler.
 function siteInLibrary(frames, ms) {
   const packages = frames.map((frame) => placeOf(frame).file).flatMap((file) => {
     const [, name] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file) || []

@@ -61,7 +61,7 @@ const LIBRARIES = {
     describe(task) {
       const { timeMatcher } = task._scheduler || task.runner || {}
       if (!timeMatcher || (task.runner && task.runner.runCoordinator)) return undefined
-      const run = () => Promise.resolve().then(() => (task.now ? task.now(new Date()) : task.execute())) // they read the clock
+      const run = () => Promise.resolve().then(() => (task.now ? task.now(new Date()) : task.execute())) // both methods read the clock
       return { name: task.cronExpression || 'of node-cron', ms: periodOf(timeMatcher), run }
     },
   },
@@ -81,8 +81,8 @@ const LIBRARIES = {
 // SETS_INTERVALS is the library that passes the functions of the project to setInterval and setTimeout.
 const SETS_INTERVALS = '@nestjs/schedule'
 
-// follow gets the means of node.cjs. Its result takes the packages behind a timer, innermost first, each with a file.
-// That returns the site of a timer that is a job itself, '' for one that only wakes known jobs, and else undefined.
+// follow takes the helpers of node.cjs, and returns a function. That takes the packages behind a timer, innermost first,
+// each with a file. It returns the site of a timer that is a job itself, '' for one that only wakes known jobs, and else undefined.
 module.exports = function follow({ log, addJob, soon }) {
   const known = new WeakSet()
   const told = new Set()

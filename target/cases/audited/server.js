@@ -26,7 +26,7 @@ async function duplicate(key, digest) {
 }
 
 async function complete(on, claim, answer) {
-  const done = await on.query("UPDATE claims SET state = 'completed', answer = $2 WHERE id = $1", [claim, answer])
+  const done = await on.query("UPDATE claims SET state = 'completed', answer = $2 WHERE id = $1 AND state = 'in_flight'", [claim, answer])
   if (!done.rowCount) throw new Error('the claim was retired')
 }
 

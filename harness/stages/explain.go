@@ -15,7 +15,10 @@ const explainsWithin = 25 * time.Second
 
 // Explain gives a route of Options.Routes to the trials that can show a cause: its races, and with withFaults its crash
 // points. It learns nothing for the target file.
-func Explain(ctx context.Context, o Options, withFaults bool) (reports.Combined, error) {
+func Explain(ctx context.Context, o Options, of Load, withFaults bool) (reports.Combined, error) {
+	if of.heard != nil {
+		o.heard, o.Target = of.heard, of.heardOn
+	}
 	o.explains, o.Time, o.Only = true, explainsWithin, []string{probe.Explore, combined.AllOrders, probe.Variations}
 	if withFaults {
 		o.Only = []string{probe.Explore, probe.CrashPoints, "fail-open", combined.Kills}

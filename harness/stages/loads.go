@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
 )
@@ -22,6 +23,9 @@ type Load struct {
 
 	// Alone returns the target with only one of Routes. It is nil for a file with one request.
 	Alone func(route string) (target.Target, error)
+
+	heard   *record.Recording // nil unless it was recorded
+	heardOn target.Target     // with the repairs of that recording
 }
 
 // Loads shares out the routes of a target. missed are those that should have load, and can have none. private is a

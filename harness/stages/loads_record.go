@@ -70,7 +70,7 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 	if len(keyless) > 0 {
 		o.tell("No key, so no load: " + strings.Join(keyless, ", ") + ".")
 	}
-	for _, k := range rec.reads {
+	for _, k := range rec.heard.Reads {
 		x.reads = append(x.reads, x.withWays(&route{Route: combined.Route{Name: k.Name}, kept: k}))
 	}
 	var loaded []string
@@ -90,6 +90,7 @@ func recordedLoads(ctx context.Context, o Options, private string) (loads []Load
 		}
 		open = slices.DeleteFunc(left, func(r *loadRoute) bool { return r == last })
 		if load.State != nil {
+			load.heard, load.heardOn = &rec.heard, s.o.Target
 			loads, loaded = append(loads, load), append(loaded, load.Routes...)
 		}
 	}

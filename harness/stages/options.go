@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/probe"
+	"github.com/idemstorm/idemstorm/harness/probe/record"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/reports"
@@ -18,18 +19,19 @@ import (
 // Options say what to test. Target, File, Out and Seed are required.
 type Options struct {
 	Target     target.Target
-	File       string        // of the target, for the commands that repeat a finding
-	Out        string        // directory of the reports
-	Seed       uint64        // of the scenarios
-	Time       time.Duration // limit for the whole test; 0 gives each route RouteTime
-	All        bool          // go on after a stage has found doubled or lost work
-	Thorough   bool          // run all stages and crash points
-	Strict     bool          // a warning fails the test
-	Parallel   int           // testbeds at a time; 0 is one, and more where that saves time
-	Only, Skip []string      // names of stages
-	KnownSetup bool          // the target file is not new, so the set-up is shown only if it has news
-	explains   bool          // see Explain
-	BinDir     string        // of PostgreSQL; "" detects it
+	File       string            // of the target, for the commands that repeat a finding
+	Out        string            // directory of the reports
+	Seed       uint64            // of the scenarios
+	Time       time.Duration     // limit for the whole test; 0 gives each route RouteTime
+	All        bool              // go on after a stage has found doubled or lost work
+	Thorough   bool              // run all stages and crash points
+	Strict     bool              // a warning fails the test
+	Parallel   int               // testbeds at a time; 0 is one, and more where that saves time
+	Only, Skip []string          // names of stages
+	KnownSetup bool              // the target file is not new, so the set-up is shown only if it has news
+	explains   bool              // see Explain
+	heard      *record.Recording // takes the place of a new one
+	BinDir     string            // of PostgreSQL; "" detects it
 
 	Routes        []string // names of the routes to test; nil is all
 	Shard, Shards int      // test only the Shard-th of so many parts of the routes, from 1; 0 is all

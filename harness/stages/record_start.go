@@ -29,7 +29,7 @@ type recorder struct {
 	clock   *clock
 	on      *resources
 	sources func() record.Source // gives that of each recording
-	reads   []*record.Kept       // of the last call of routes
+	heard   record.Recording     // in the last call of routes
 }
 
 func (r *recorder) beds() recordingBeds { return recordingBeds{r.setup, r.on} }

@@ -34,7 +34,7 @@ func (r *recorder) routes(ctx context.Context, private string) (routes []*route,
 		return nil, err
 	}
 	o := r.setup.o // with the repairs of the recording
-	r.reads = heard.Reads
+	r.heard = heard
 	log := filepath.Join(o.Out, recordLog)
 	file, err := specfile.Read(o.File)
 	if err != nil {
@@ -92,6 +92,9 @@ func recordedLine(heard record.Recording) string {
 }
 
 func (r *recorder) record(ctx context.Context, names record.Names) (record.Recording, error) {
+	if heard := r.setup.o.heard; heard != nil {
+		return *heard, nil
+	}
 	if r.setup.o.Target.Listen {
 		return r.recordClicks(ctx, names)
 	}

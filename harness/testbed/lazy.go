@@ -29,8 +29,16 @@ type lazyDatabase struct {
 }
 
 // mayLackPostgres reports whether nothing in the target file, the scenario or the options calls for PostgreSQL.
-func (b *Testbed) mayLackPostgres() bool {
-	o, t := b.options, b.Target
+func (b *Testbed) mayLackPostgres() bool { return mayLackPostgres(b.options, b.Target) }
+
+// CanStrike reports whether a testbed has the database server that it would have opened for some faults.
+func CanStrike(b *Testbed, faults []fault.Spec) bool {
+	o := b.options
+	o.Faults = faults
+	return mayLackPostgres(o, b.Target) == b.mayLackPostgres()
+}
+
+func mayLackPostgres(o Options, t target.Target) bool {
 	struck := []fault.Target{fault.Postgres, fault.Pooler, fault.Table, fault.Records}
 	if !target.SQLRunsInMySQL(t) {
 		struck = append(struck, fault.Database, fault.Both)

@@ -8,14 +8,13 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/probe/run"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/workers"
 )
 
-// runWhole is run.Run. If a worker dies with its share of the load, the others send the whole scenario once more. A
+// runWhole is Series.Run. If a worker dies with its share of the load, the others send the whole scenario once more. A
 // running service gets new keys in each run.
-func runWhole(ctx context.Context, postgres *testbed.Postgres, out *output, o run.Options) (verdict.Run, error) {
-	judged, err := run.Run(ctx, postgres, o)
+func runWhole(ctx context.Context, series *run.Series, out *output, o run.Options, isLast bool) (verdict.Run, error) {
+	judged, err := series.Run(ctx, o, isLast)
 	var died *workers.DiedError
 	if !errors.As(err, &died) || !died.Repeatable || ctx.Err() != nil {
 		return judged, err
@@ -25,5 +24,5 @@ func runWhole(ctx context.Context, postgres *testbed.Postgres, out *output, o ru
 	}
 	o.Limits = died.Left
 	o.Facts = append(slices.Clone(o.Facts), verdict.Fact{Name: "first try", Value: "not judged: " + died.Error()})
-	return run.Run(ctx, postgres, o)
+	return series.Run(ctx, o, isLast)
 }

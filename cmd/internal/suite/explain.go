@@ -47,7 +47,7 @@ func (x *explainer) explain(ctx context.Context, run verdict.Run, load stages.Lo
 		}
 		route := routeOf(m, load.Target)
 		if next := (exploration{route: route, withFaults: len(run.Faults) > 0}); x.needs(next) {
-			x.explore(ctx, next)
+			x.explore(ctx, next, load)
 		}
 		for _, e := range x.done {
 			if found, explains := model.Explore(e.result, e.folder, m); explains && e.route == route {
@@ -65,7 +65,7 @@ func (x *explainer) needs(next exploration) bool {
 	return !x.hasCause && len(x.done) < mostExplorations && !slices.ContainsFunc(x.done, isSame)
 }
 
-func (x *explainer) explore(ctx context.Context, e exploration) {
+func (x *explainer) explore(ctx context.Context, e exploration, load stages.Load) {
 	show := x.out.progress("cause")
 	show.Phase(x.flags.Target.Redactor().Text(e.route), 0)
 	defer show.Done()
@@ -73,7 +73,7 @@ func (x *explainer) explore(ctx context.Context, e exploration) {
 	o := x.flags.stageOptions()
 	o.Out, o.Routes, o.Tell = filepath.Join(x.out.dir, e.folder), []string{e.route}, nil
 	if os.MkdirAll(o.Out, 0o755) == nil {
-		test, _ := stages.Explain(ctx, o, e.withFaults) // the finding stands if they find nothing
+		test, _ := stages.Explain(ctx, o, load, e.withFaults) // the finding stands if they find nothing
 		e.result = test.Result()
 	}
 	x.done = append(x.done, e)

@@ -138,7 +138,7 @@ func (f Options) runScenarios(ctx context.Context, out *output, chosen []namedSc
 }
 
 // runAll may change the scenarios that are still to run.
-func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen *[]namedScenario) ([]verdict.Run, error) {
+func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen *[]namedScenario) (runs []verdict.Run, failed error) {
 	canary, err := f.canary(ctx, postgres, out)
 	if err != nil {
 		return nil, err
@@ -156,7 +156,8 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			return nil, exitcode.With(verdict.ExitUnreachable, err)
 		}
 	}
-	var runs []verdict.Run
+	series := &run.Series{Postgres: postgres}
+	defer func() { failed = errors.Join(failed, series.Close(ctx)) }()
 	causes := explainer{flags: f, out: out}
 	for n := 0; n < len(*chosen); n++ {
 		c := (*chosen)[n]
@@ -172,7 +173,8 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 		if f.limitHasRate() && !isSteady {
 			rate, p99 = 0, 0
 		}
-		run, err := runWhole(ctx, postgres, out, run.Options{
+		isLast := !slices.ContainsFunc((*chosen)[n+1:], func(later namedScenario) bool { return later.loadAt == c.loadAt && later.fits() })
+		run, err := runWhole(ctx, series, out, run.Options{
 			State: c.load.State, Routes: c.load.Routes, Spread: c.spread, GateRoutes: isSteady,
 			NoteUnused: func(parts []fault.Target, isSure bool) {
 				*chosen = slices.Concat((*chosen)[:n+1], f.fitOutages(out, c, (*chosen)[n+1:], parts, isSure))
@@ -182,7 +184,7 @@ func (f Options) runAll(ctx context.Context, postgres *testbed.Postgres, out *ou
 			Duration: f.Duration, Rate: rate, Plan: f.Plan, Pace: f.Pace, Among: len(*chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 			Terms: f.Target.Terms(f.Strict), Strict: f.Strict, Bundled: f.Bundled, P99: p99, MaxErrors: f.Gates.maxErrors,
-		})
+		}, isLast)
 		if c.further && f.part == nil && errors.Is(err, service.ErrTargetFile) { // the other routes keep their verdicts
 			run, err = f.notRun(c, strings.Join(c.load.Routes, ", ")+" got no load: "+err.Error()), os.RemoveAll(filepath.Join(out.dir, c.Name))
 		}

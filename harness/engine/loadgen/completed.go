@@ -20,7 +20,8 @@ func (d *driver) isFinal(op *history.Operation, a *history.Attempt, meaning cont
 	if !meaning.Final() {
 		return d.Contract.RefusesCompleted(meaning, a.Status) && d.isCompleted(op)
 	}
-	if contract.Success(a.Status) && (d.Contract.MayRefuseCompleted() || d.Contract.Meanings.ClaimsMayExpire && op.ID < mostRemembered) {
+	savesTime := (d.Contract.Meanings.ClaimsMayExpire || d.Settle.Lasting[op.Route] != 0) && op.ID < mostRemembered
+	if contract.Success(a.Status) && (d.Contract.MayRefuseCompleted() || savesTime) {
 		d.completed.Store(requestOf(op), true)
 	}
 	return true

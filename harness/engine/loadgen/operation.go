@@ -31,7 +31,8 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool, 
 		// A client retries if there was no answer, or if the answer may change.
 		retry := a.Outcome != history.Returned || a.Status >= 500 || a.Status == 429 || meaning != contract.AnswerUnknown
 		tooLong := contract.RateLimited(a.Status, meaning) && retryAfter(&a) > throttle.Patience
-		if t.n >= policy.Attempts || !retry || tooLong || over(ctx, more) {
+		lasts := a.Outcome == history.Returned && s.d.Settle.Lasting[t.op.Route] == a.Status && s.d.isCompleted(t.op) // it is asked again at the end
+		if t.n >= policy.Attempts || !retry || tooLong || lasts || over(ctx, more) {
 			break
 		}
 		next := a.DoneNS + int64(policy.Wait(s.d.Plan.Seed, t.op.ID, t.n, retryAfter(&a)))

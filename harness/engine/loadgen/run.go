@@ -94,6 +94,8 @@ type Settle struct {
 	// Age lets more time pass for the claims of some keys, in their store. It may be nil.
 	// open are those of them that have had no success.
 	Age func(ctx context.Context, keys, open []string, by, total time.Duration) `json:"-"`
+	// Oldest is the total at which that ends, if it is more than Within.
+	Oldest time.Duration `json:"-"`
 	// Lasting has the status with which a route refuses a repetition long after its success. No wait ends that.
 	Lasting map[string]int `json:",omitempty"`
 }

@@ -172,7 +172,7 @@ func (s *settling) round(ctx context.Context, open []openOp) {
 // age doubles the age of the claims that block keys, once no other key has settled for a while. A large step could
 // also end the retention of a key.
 func (s *settling) age(ctx context.Context, open []openOp) {
-	limit := s.d.Settle.Within.Truncate(time.Second)
+	limit := max(s.d.Settle.Within, s.d.Settle.Oldest).Truncate(time.Second)
 	if s.d.Settle.Age == nil || s.aged >= limit || s.aged == 0 && time.Duration(s.d.now()-max(s.began, s.last)) < agesAfter {
 		return
 	}

@@ -76,7 +76,7 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	}
 	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.route.recorded)
 	l.Testbed = l.bed.Testbed
-	if err == nil && !n.Own && l.pool.expectsReloads(o.Target) {
+	if err == nil && !n.Own && !n.staysLoaded && l.pool.expectsReloads(o.Target) {
 		l.bed.reloader, _ = testbed.NewReloader(ctx, l.Testbed) // without one, the next route gets a new testbed
 	}
 	return err

@@ -117,8 +117,9 @@ type Needs struct {
 	// Replays says that the probe compares its first request with a recording, which proves a reload.
 	Replays bool
 
-	plan      uint64 // see Serve
-	faultless bool   // it is traffic without faults
+	plan        uint64 // see Serve
+	staysLoaded bool   // no later probe needs its first data
+	faultless   bool   // it is traffic without faults
 }
 
 // fits reports whether a probe can use the testbed. The explorer gets none with the rows of traffic.

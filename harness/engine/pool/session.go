@@ -32,6 +32,8 @@ type Traffic struct {
 	Without []effect.Kind
 	// Own asks for a new testbed that no other probe gets.
 	Own bool
+	// Kept hands an own testbed on to the next probe that asks for the same. That one takes the Check of Known.
+	Kept bool
 	// Options open that testbed, on which the probe sends its own controls. Without them it has one process, and the
 	// pool sends the controls.
 	Options *testbed.Options
@@ -71,7 +73,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 	if t.Own {
 		return p.serveOwn(ctx, t)
 	}
-	c, needs := t.Known.Check, Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
+	needs := Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
 	needs.faultless = t.Options == nil || len(t.Options.Faults) == 0
 	for needs.Dir = t.Dir; ; needs.New = true {
 		l, err := p.Borrow(ctx, needs)
@@ -84,9 +86,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 		if !s.Operations.Traits().Exclusive { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
 		}
-		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
-		s.Client.Contract.Meanings, s.Client.Doubled = c.Meanings, c.Doubled
-		s.Controls.Adopt(c.Controls, t.Without...)
+		s.adopt(t)
 		if err = s.settle(ctx); err == nil {
 			return s, nil
 		}
@@ -97,16 +97,27 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 	}
 }
 
+// adopt takes the controls and the meanings of a check.
+func (s *Session) adopt(t Traffic) {
+	c := t.Known.Check
+	s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
+	s.Client.Contract.Meanings, s.Client.Doubled = c.Meanings, c.Doubled
+	s.Controls.Adopt(c.Controls, t.Without...)
+}
+
 func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	started := time.Now()
 	o := testbed.Options{Target: t.Target, Dir: t.Dir, Lazy: true, Population: target.UserSpec{Users: 1, Cash: "1000000.00"}, Replicas: 1}
-	l, err := p.Borrow(ctx, Needs{Options: *cmp.Or(t.Options, &o), Own: true})
+	l, err := p.Borrow(ctx, Needs{Options: *cmp.Or(t.Options, &o), Own: !t.Kept, staysLoaded: true})
 	if err != nil {
 		return nil, err
 	}
 	if t.Options != nil {
 		s := sessionOf(l, operation.New(l.Testbed))
-		s.Operations.Expect(t.Known.Waits)
+		if s.Operations.Expect(t.Known.Waits); l.Used {
+			s.observe(ctx, started)
+			s.adopt(t)
+		}
 		return s, nil
 	}
 	s := sessionOf(l, operation.NewRewindable(l.Testbed))

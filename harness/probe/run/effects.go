@@ -70,17 +70,17 @@ func (r *run) readControls(ctx context.Context) (err error) {
 }
 
 // furtherRequests lists those of the scenario that need controls of their own.
-func (r *run) furtherRequests() (list []controls.Asked) {
-	if r.Target.Running() || r.Target.Evidence.By == target.ByOperation {
+func (o Options) furtherRequests() (list []controls.Asked) {
+	if o.Target.Running() || o.Target.Evidence.By == target.ByOperation {
 		return nil
 	}
-	for _, phase := range r.Scenario.Workload.Phases {
+	for _, phase := range o.Scenario.Workload.Phases {
 		mix := phase.Mix
 		if len(mix) == 0 {
 			mix = map[string]int{contract.ServiceRoute: 1}
 		}
 		for _, name := range slices.Sorted(maps.Keys(mix)) {
-			e, found := r.Target.Endpoint(name)
+			e, found := o.Target.Endpoint(name)
 			if !found || mix[name] == 0 {
 				continue
 			}

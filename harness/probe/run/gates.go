@@ -65,14 +65,14 @@ func (o Options) gateFlags() (flags []string) {
 // planForGates puts the lead-in phases that the gates need before the workload, and saves the scenario. Faults that
 // follow events need the first phase for themselves.
 func (r *run) planForGates(context.Context) error {
-	if r.onEvents || len(leadIns(r.Scenario, &r.Target, r.pace, r.Spread, 0)) == 0 {
+	if r.onEvents || len(leadIns(r.Scenario, &r.Target, r.spare(), r.Spread, 0)) == 0 {
 		return nil // without counting the operations of a plan that may be long
 	}
 	repeats, err := workload.Repeats(r.input)
 	if err != nil {
 		return err
 	}
-	phases := leadIns(r.Scenario, &r.Target, r.pace, r.Spread, repeats)
+	phases := leadIns(r.Scenario, &r.Target, r.spare(), r.Spread, repeats)
 	r.Scenario.Workload.Phases = slices.Concat(phases, r.Scenario.Workload.Phases)
 	r.input.Spec = r.Scenario.Workload
 	return r.saveScenario()

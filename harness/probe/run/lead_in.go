@@ -21,13 +21,22 @@ const (
 	mostLeadInKeys    = 1_000_000
 
 	// A gate gets a multiple of the fewest samples that give an interval. With the fewest, the interval ends at the slowest
-	// request, so one outlier leaves the gate open. A slow service gets the smaller multiple, to save minutes.
+	// request, so one outlier leaves the gate open.
 	leastSamples, ampleSamples = 1.1, 2.0
 )
 
+// spare is the smaller multiple for a slow service, which saves minutes. So it is once the load of an earlier scenario has
+// met the gate, or the suite has failed.
+func (r *run) spare() float64 {
+	if r.pace != (scenarios.Pace{}) || r.follows != nil || r.HasFailed {
+		return leastSamples
+	}
+	return ampleSamples
+}
+
 // leadIns returns the phases that give each gate of a scenario enough samples. They send ordinary requests before the first
 // fault. No phase can ask for answers such as "in flight", so their gates get none. repeats is workload.Repeats.
-func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread bool, repeats int) (phases []workload.Phase) {
+func leadIns(s scenarios.Scenario, t *target.Target, spare float64, spread bool, repeats int) (phases []workload.Phase) {
 	for _, g := range slices.Concat(s.Gates, errorGateAsQuantile(s.MaxErrors)) {
 		route, answer := invariant.SplitGroup(g.Group)
 		endpoint, found := t.Endpoint(cmp.Or(route, contract.ServiceRoute))
@@ -44,11 +53,7 @@ func leadIns(s scenarios.Scenario, t *target.Target, pace scenarios.Pace, spread
 		if expected >= leastSamples*needed {
 			continue
 		}
-		wanted := ampleSamples * needed
-		if pace != (scenarios.Pace{}) {
-			wanted = leastSamples * needed
-		}
-		keys := int(min(math.Ceil(wanted-expected), mostLeadInKeys))
+		keys := int(min(math.Ceil(spare*needed-expected), mostLeadInKeys))
 		added := []workload.Phase{leadIn(unusedName(s, "measure"), endpoint.Name(), keys, g.Limit+g.Less, handlerDelay(s, t))}
 		if spread && route == "" {
 			added[0].Mix = s.Workload.Phases[0].Mix

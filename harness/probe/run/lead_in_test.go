@@ -33,7 +33,7 @@ func TestEachQuickScenarioGetsEnoughRequestsForItsLimits(t *testing.T) {
 		for _, pace := range []scenarios.Pace{{}, {Request: time.Second}} {
 			s, shop := gatedScenario(t, name, Options{P99: time.Second, MaxErrors: new(0.01)})
 			s = s.Fitted(pace)
-			added := leadIns(s, shop, pace, false, 0)
+			added := leadIns(s, shop, (&run{pace: pace}).spare(), false, 0)
 			s.Workload.Phases = slices.Concat(added, s.Workload.Phases)
 			if err := s.Validate(); err != nil || len(added) != 1 {
 				t.Fatalf("%s: %d phases were added; %v", name, len(added), err)
@@ -44,7 +44,7 @@ func TestEachQuickScenarioGetsEnoughRequestsForItsLimits(t *testing.T) {
 			if disturbs := len(s.Faults) > 0 || s.NeedsHold(); disturbs && int64(added[0].Keys) < stats.SamplesNeeded(0.99) {
 				t.Errorf("%s at pace %v: only %d requests come before its faults", name, pace, added[0].Keys)
 			}
-			if again := leadIns(s, shop, pace, false, 0); len(again) > 0 {
+			if again := leadIns(s, shop, (&run{pace: pace}).spare(), false, 0); len(again) > 0 {
 				t.Errorf("%s at pace %v: the saved scenario would grow again", name, pace)
 			}
 		}
@@ -65,7 +65,7 @@ func TestOnlyAGateWithTooFewSamplesAddsPhases(t *testing.T) {
 		s, shop := gatedScenario(t, "race", Options{})
 		s.Gates = []invariant.Gate{{Group: c.group, Quantile: c.quantile, Limit: time.Second}}
 		var shapes []string
-		for _, ph := range leadIns(s, shop, scenarios.Pace{}, false, 0) {
+		for _, ph := range leadIns(s, shop, ampleSamples, false, 0) {
 			shapes = append(shapes, ph.Shape)
 		}
 		if !slices.Equal(shapes, c.shapes) {
@@ -77,7 +77,7 @@ func TestOnlyAGateWithTooFewSamplesAddsPhases(t *testing.T) {
 func TestRepeatedRequestsAreSamplesUnlessAFaultDisturbsThem(t *testing.T) {
 	for name, phases := range map[string]int{"race": 0, "outage": 1} {
 		s, shop := gatedScenario(t, name, Options{P99: time.Second})
-		if added := leadIns(s, shop, scenarios.Pace{}, false, 400); len(added) != phases {
+		if added := leadIns(s, shop, ampleSamples, false, 400); len(added) != phases {
 			t.Errorf("%s: %d phases were added, want %d", name, len(added), phases)
 		}
 	}
@@ -99,7 +99,7 @@ func TestALeadInHasTimeForTheDelayOfItsScenario(t *testing.T) {
 	server.Start.Options = map[string][]string{"handler_delay": {"--delay", "{{value}}"}}
 	s, shop := gatedScenario(t, "cleanup-race", Options{P99: time.Millisecond, Ref: "cleanup-race", Target: server})
 	shop.Start.Options = server.Start.Options
-	ph := leadIns(s, shop, scenarios.Pace{}, false, 0)[0]
+	ph := leadIns(s, shop, ampleSamples, false, 0)[0]
 	asleep := time.Duration(ph.Keys/ph.Clients) * s.Subject.HandlerDelay
 	if asleep > time.Minute || ph.Bound.Std() < asleep+time.Minute {
 		t.Errorf("the handlers sleep for %v, and the bound is %v", asleep, ph.Bound)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/engine/wait"
@@ -33,11 +34,19 @@ func (o Options) traffic() pool.Traffic {
 		Target: o.Target, Program: o.Program, Dir: o.Dir, Faults: o.Scenario.Faults, Follow: o.Scenario.NeedsHold(), Lazy: true,
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
 	}}
-	t.Known = o.lender.Known
+	t.Known, t.Kept = o.known(), o.handsOn || o.follows != nil
 	if !o.judgesKeyless() {
 		t.Without = []effect.Kind{effect.Keyless}
 	}
 	return t
+}
+
+// known is what the run need not find out.
+func (o Options) known() calibration.Calibration {
+	if o.follows != nil {
+		return o.follows.known
+	}
+	return o.lender.Known
 }
 
 // assumed lists what the verdict takes for granted.
@@ -53,17 +62,16 @@ func (r *run) takeCalibration(ctx context.Context) (err error) {
 	if r.deadlocks, err = r.newDeadlocks(ctx); err != nil {
 		return err
 	}
-	pace := r.lender.Known.Check.Pace
-	if !slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
-		pace.Effects = 0
+	if r.shared {
+		r.controls.LearnRoutes(ctx, r.client, nil)
 	}
-	r.controls.LearnRoutes(ctx, r.client, nil)
-	return errors.Join(r.saveMeanings(r.contract.Meanings), r.readControls(ctx), r.fitScenario(pace))
+	return errors.Join(r.saveMeanings(r.contract.Meanings), r.readControls(ctx), r.fitScenario(r.known().Check.Pace))
 }
 
 // endWrites stops the service. One that the next probe can use only has to be quiet.
 func (r *run) endWrites(ctx context.Context) error {
-	if !r.shared || r.lender.Last() || r.hasFailedRequests() {
+	if isWanted := r.handsOn || r.shared && !r.lender.Last(); !isWanted || r.hasFailedRequests() {
+		r.handsOn = false
 		return r.observer.Stopping(ctx, func() error { return r.bed.StopReplicas(ctx) })
 	}
 	r.ops.Await(ctx, wait.Abandoned(r.pace.Request))
@@ -96,7 +104,7 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	}
 	state := pool.Quiet
 	switch {
-	case failed != nil, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0:
+	case failed != nil, !r.shared && !r.handsOn, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0:
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0 && r.ops.Traits().DefersWork: // a job may come again when its lease ends
 		state = pool.Spoilt

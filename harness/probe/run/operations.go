@@ -15,11 +15,12 @@ import (
 
 // sortedOperations are the ids of the operations of a run, by what is known of their executions. Duplicates stand once.
 type sortedOperations struct {
-	done   []int64
-	open   []int64 // once for each execution that it may have had
-	failed []int64
-	mixed  bool
-	ofMain int // how many of done belong to the main route
+	done     []int64
+	open     []int64 // once for each execution that it may have had
+	failed   []int64
+	mixed    bool
+	rejected bool // the service has refused the action of a key, which has had no success
+	ofMain   int  // how many of done belong to the main route
 
 	told      effect.Told
 	successes [][]byte // the answer to each request that has succeeded
@@ -41,7 +42,7 @@ type request struct {
 	name, route, key            string
 	other                       bool // it differs from the controls by more than its body
 	attempts, refused, answered int
-	succeeded                   bool
+	succeeded, rejected         bool
 	metOutage                   bool  // of the key store
 	already                     int   // refusals that promise an execution
 	firstDone                   int64 // when its first attempt ended
@@ -71,6 +72,7 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 			shown := set.Orders != nil && route.Evidence.Orders > 0
 			repeatable := at.key == "" || route.Evidence.Orders == 0 && !route.Evidence.Charge || failsOpen && !shown
 			failedOpen := route.Tier == contract.TierOpen && q.metOutage // it may lack the row of its key, too
+			s.rejected = s.rejected || q.rejected && at.key != "" && successes == 0
 			s.mixed = s.mixed || q.other && q.refused < q.attempts
 			open, done := len(s.open), len(s.done)
 			switch {
@@ -149,6 +151,7 @@ func (r *run) readRequests(forTotals bool) (scopes []keyScope, requests map[keyS
 			if invariant.TrustsAlreadyDone(r.contract, a.Status) && invariant.SaysAlreadyDone(controls, q.key, read.Answer, a) {
 				q.already++
 			}
+			q.rejected = q.rejected || read.Answer == contract.AnswerRejected
 			q.succeeded = q.succeeded || contract.Success(status)
 			if status != 0 {
 				q.answered++

@@ -78,9 +78,11 @@ type Options struct {
 	P99       time.Duration // adds a gate on the service time of undisturbed requests, if not 0
 	MaxErrors *float64      // overrides the scenario's limit on errors; nil keeps it
 
-	lender         *Lender // nil when shares are merged
-	waitsForClaims bool    // see claimAgeing
-	renewsFirst    bool    // see mayBeOfExpiry
+	lender         *Lender   // nil when shares are merged
+	waitsForClaims bool      // see claimAgeing
+	renewsFirst    bool      // see mayBeOfExpiry
+	follows        *handover // nil unless it takes the testbed of an earlier scenario
+	handsOn        bool      // nothing so far keeps the next scenario from taking its testbed
 }
 
 // Send is loadgen.Run for a plan that can be shared out.

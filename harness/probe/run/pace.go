@@ -24,13 +24,15 @@ func (o Options) fits() bool {
 // measurePace begins to measure the single requests that follow. fit ends that, and fits the scenario to them.
 func (r *run) measurePace(ctx context.Context) (fit func(context.Context) error, err error) {
 	meter, stop := &service.PaceMeter{}, func() error { return nil }
-	if r.fits() && slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
+	if r.handsOn || r.fits() && slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
 		stop, err = meter.CountEffects(ctx, r.bed)
 	}
 	r.client.OnFresh = meter.Begin
 	return func(context.Context) error {
 		r.client.OnFresh = nil
-		return errors.Join(stop(), r.fitScenario(meter.Pace(r.bed)))
+		pace := meter.Pace(r.bed)
+		r.noteControls(pace)
+		return errors.Join(stop(), r.fitScenario(pace))
 	}, err
 }
 
@@ -38,6 +40,9 @@ func (r *run) measurePace(ctx context.Context) (fit func(context.Context) error,
 func (r *run) fitScenario(measured scenarios.Pace) error {
 	if !r.fits() {
 		return nil
+	}
+	if !slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
+		measured.Effects = 0
 	}
 	switch {
 	case r.Pace != nil:
@@ -76,7 +81,7 @@ func (r *run) keepsKeys() bool {
 // namesPlan reports whether the same seed and pace give the same bytes, so that a command can name their digest.
 // On a shared testbed, the phases and the users may differ from those of the command.
 func (r *run) namesPlan() bool {
-	if r.keepsKeys() {
+	if r.keepsKeys() || r.follows != nil {
 		return false
 	}
 	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.State == nil && r.Again == ""

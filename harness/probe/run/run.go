@@ -4,8 +4,10 @@ package run
 import (
 	"context"
 	"crypto/rand"
+	"encoding/binary"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/base/linger"
@@ -28,24 +30,34 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 
 // On is Run on a testbed of a pool. struck says that the faults of earlier probes had struck it.
 func On(ctx context.Context, lender Lender, o Options) (judged verdict.Run, struck bool, err error) {
+	judged, r, err := lend(ctx, lender, o)
+	return judged, r != nil && r.lease.Struck, err
+}
+
+// lend also returns the run; nil if it has got no testbed.
+func lend(ctx context.Context, lender Lender, o Options) (judged verdict.Run, r *run, err error) {
 	asked := o
-	o.lender = &lender
+	o.lender, lender.run = &lender, nil
 	if o, err = o.prepare(); err != nil {
-		return judged, false, err
+		return judged, nil, err
 	}
 	judged, err = o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx) })
-	if r := lender.run; r != nil && r.shared {
-		struck, err = r.lease.Struck, errors.Join(err, r.giveBack(ctx, judged, err))
+	if r = lender.run; r != nil && r.lease.Shared {
+		r.handsOn = r.handsOn && judged.Verdict.Exit() == verdict.ExitHeld
+		err = errors.Join(err, r.giveBack(ctx, judged, err))
 	}
-	if err == nil && ctx.Err() == nil && lender.run.mayBeOfAgeing(judged.Verdict) {
-		asked.waitsForClaims, lender.run = true, nil
-		return On(ctx, lender, asked)
+	switch {
+	case err != nil, ctx.Err() != nil:
+		return judged, r, err
+	case r.mayBeOfAgeing(judged.Verdict):
+		asked.waitsForClaims = true
+	case !lender.Shares && r.mayBeOfExpiry(judged.Verdict):
+		asked.renewsFirst = true
+	default:
+		return judged, r, nil
 	}
-	if err == nil && ctx.Err() == nil && !lender.Shares && lender.run.mayBeOfExpiry(judged.Verdict) {
-		asked.renewsFirst, lender.run = true, nil
-		return On(ctx, lender, asked)
-	}
-	return judged, struck, err
+	asked.follows = nil
+	return lend(ctx, lender, asked)
 }
 
 // record goes through the stages, and returns what the judge needs beside their files.
@@ -86,7 +98,7 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 	if errors.Is(err, linger.ErrOverdue) && r.Share == nil && !r.facts.Started.IsZero() {
 		err, r.facts.Doubts = nil, append(r.facts.Doubts, linger.ErrOverdue.Error()) // the answers can still be judged
 	}
-	if err = errors.Join(r.lease.Moved(err), r.lease.SaveLogs()); !r.shared { // for a shared one, the verdict decides
+	if err = errors.Join(r.lease.Moved(err), r.lease.SaveLogs()); !r.lease.Shared { // for a shared one, the verdict decides
 		err = errors.Join(err, r.giveBack(ctx, verdict.Run{}, err))
 	}
 	if err != nil {
@@ -111,6 +123,9 @@ func (r *run) runStages(ctx context.Context, stages []func(context.Context) erro
 func (r *run) calibrate(ctx context.Context) error {
 	if r.shared {
 		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.takeCalibration})
+	}
+	if r.follows != nil {
+		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.checkStillServes, r.takeCalibration})
 	}
 	r.Progress.Phase("controls", 0)
 	defer r.Progress.Done()
@@ -153,12 +168,20 @@ func (o Options) start(ctx context.Context) (*run, error) {
 		return nil, err
 	}
 	r := o.newRun(s.Operations, s.Client)
-	r.lease, r.shared, r.observer, r.controls, r.started = s, s.Shared, s.Observer, s.Controls, started
-	if r.shared && len(o.Scenario.Faults) > 0 {
+	r.lease, r.shared, r.observer, r.controls, r.started = s, s.Shared && o.lender.Shares, s.Observer, s.Controls, started
+	if s.Shared && len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
 	}
 	r.losing = fault.LoseData(o.Scenario.Faults)
 	salt := r.Salt
+	if !s.Used { // its process has ended meanwhile
+		r.follows = nil
+	}
+	if r.follows != nil {
+		r.leaves, r.filled = r.follows, r.follows.filled
+		binary.BigEndian.PutUint32(salt[:], uint32(len(r.follows.names)))
+		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "data", Value: "as left by " + strings.Join(r.follows.names, ", ")})
+	}
 	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {
 		_, _ = rand.Read(salt[:]) // the service may know every key that this seed has made before; never fails
 	}

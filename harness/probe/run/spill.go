@@ -27,7 +27,7 @@ const (
 // decideOnSpill spills nothing if a wait or a fault needs all changes so far. The rows of a witness would stay in memory,
 // and the owners of transactions judge each key without them.
 func (r *run) decideOnSpill() {
-	if !r.observer.Active() || r.whole.Total() <= mostInMemory || r.shared || len(r.Scenario.Faults) > 0 || r.ops.Traits().DefersWork {
+	if !r.observer.Active() || r.whole.Total() <= mostInMemory || r.lease.Shared || len(r.Scenario.Faults) > 0 || r.ops.Traits().DefersWork {
 		return
 	}
 	r.observer.DropWitness()

@@ -38,24 +38,26 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
-	shared      bool           // the testbed goes back to the pool, whose calibration the run takes
-	deadlocks   int64          // before the traffic
-	pace        scenarios.Pace // that the scenario was fitted to
-	stocks      []string       // the places from which requests take, and which may not last
-	filledFirst []string       // see fillFirst
-	aged        []string       // the keys without a success whose claims were set back
-	mayRunOut   bool           // some stocks could not be filled
-	owners      service.Owners // see rowOwners
-	facts       verdict.Run
-	started     time.Time // of the testbed
-	ops         operation.Runner
-	controls    *controls.Learner
-	ended       operation.Result   // the traffic
-	observer    *observe.Observer  // nil when shares are merged
-	onEvents    bool               // the phases and the faults follow each other, and no clock
-	losing      []fault.Target     // the parts that faults make lose data
-	counted     map[string]float64 // the counters of the servers after the controls
-	live        evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
+	shared     bool           // with the other probes of a test, whose calibration the run takes
+	leaves     *handover      // if it hands its testbed on
+	deadlocks  int64          // before the traffic
+	pace       scenarios.Pace // that the scenario was fitted to
+	stocks     []string       // the places from which requests take, and which may not last
+	filled     []string       // those of them that were raised
+	aged       []string       // the keys without a success whose claims were set back
+	wasRefused bool           // the action of some key
+	mayRunOut  bool           // some stocks could not be filled
+	owners     service.Owners // see rowOwners
+	facts      verdict.Run
+	started    time.Time // of the testbed
+	ops        operation.Runner
+	controls   *controls.Learner
+	ended      operation.Result   // the traffic
+	observer   *observe.Observer  // nil when shares are merged
+	onEvents   bool               // the phases and the faults follow each other, and no clock
+	losing     []fault.Target     // the parts that faults make lose data
+	counted    map[string]float64 // the counters of the servers after the controls
+	live       evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
 }
 
 func (o Options) newRun(ops operation.Runner, client *service.Client) *run {

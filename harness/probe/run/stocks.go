@@ -31,19 +31,19 @@ func (r *run) fillFirst(ctx context.Context) error {
 			f.FillFirst(ctx, e)
 		}
 	}
-	r.filledFirst = f.Filled
+	r.filled = f.Filled
 	return ctx.Err()
 }
 
 // fillStocks raises the numbers from which the controls have taken, if they may not last.
 func (r *run) fillStocks(ctx context.Context) error {
 	f := r.fill(ctx, r)
-	f.Filled = schedule.AddNew(f.Filled, r.filledFirst...)
-	r.stocks, r.mayRunOut = f.Scarce, f.MayRunOut
-	for _, place := range f.Filled {
+	r.stocks, r.mayRunOut, r.filled = f.Scarce, f.MayRunOut, schedule.AddNew(f.Filled, r.filled...)
+	r.handsOn = r.handsOn && !r.mayRunOut
+	for _, place := range r.filled {
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "filled", Value: place + ", which might have run out"})
 	}
-	if len(f.Filled) > 0 {
+	if len(r.filled) > 0 {
 		r.Scenario.Workload.Phases = slices.Clone(r.Scenario.Workload.Phases)
 		for i := range r.Scenario.Workload.Phases {
 			r.Scenario.Workload.Phases[i].Refused = 0 // such a request may now be covered
@@ -67,11 +67,14 @@ func (r *run) fill(ctx context.Context, of *run) renew.Filler {
 	return f
 }
 
-// mostExecutions leaves room for setup requests, and for keys that several users and routes get.
+// mostExecutions leaves room for setup requests, and for keys that several users and routes get. It counts from the controls on.
 func (r *run) mostExecutions() float64 {
 	keys := 0.0
 	for _, ph := range r.Scenario.Workload.Phases {
 		keys += max(float64(ph.Keys), workload.Arrived(ph))
+	}
+	if r.follows != nil {
+		return r.follows.executions + 4*keys
 	}
 	return 4 * keys
 }

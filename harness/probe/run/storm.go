@@ -121,17 +121,18 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		traces = ""
 	}
 	settle, age := r.Scenario.Settle, r.claimAgeing()
-	switch lasts := r.contract.RecoveryAfterFault(); {
+	lasts, oldest := r.contract.RecoveryAfterFault(), time.Duration(0)
+	switch {
 	case !r.mayRunOut && !r.HasFailed: // otherwise a refusal would be asked about for as long as any claim may last
 		settle.Within = max(settle.Within, lasts+time.Second)
-	case r.HasFailed && age == nil && lasts > settle.Within: // no wait of this run could show a key to be stuck
-		settle.Within /= 4
+	case r.HasFailed && lasts > settle.Within: // no wait of this run could show a key to be stuck
+		settle.Within, oldest = settle.Within/4, lasts+time.Second
 	}
 	config := loadgen.Config{
 		Webhook: r.Target.Webhook, Logins: r.bed.Logins, Request: r.pace.Request,
 		Plan: r.plan.Traffic(), Targets: r.urls(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
-		Settle: loadgen.Settle{Within: settle.Within, Every: settle.Every, Age: age, Lasting: r.lastingRefusals()},
+		Settle: loadgen.Settle{Within: settle.Within, Every: settle.Every, Age: age, Oldest: oldest, Lasting: r.lastingRefusals()},
 	}
 	var sent loadgen.Result
 	stopSpill := r.spill(ctx)

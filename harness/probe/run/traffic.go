@@ -58,7 +58,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err != nil {
 		return err
 	}
-	traffic.Operations = sorted.count()
+	traffic.Operations, r.wasRefused = sorted.count(), sorted.rejected
 	sorted.addTold(&traffic)
 	if err := r.checkStart(ctx, sorted.ofMain); err != nil {
 		return err
@@ -88,6 +88,9 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if r.isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the run has failed already" })
 		return nil
+	}
+	if r.handsOn = false; r.follows != nil { // a serial control would begin with other data
+		return errNeedsOwn
 	}
 	if err := r.giveBack(ctx, sofar, nil); err != nil { // a serial control takes its place
 		return err

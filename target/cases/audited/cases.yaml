@@ -17,7 +17,16 @@ cases:
     run: idemstorm run race outage --out out
     exit: 0
     says: [✓ race, ✓ outage]
-    then: [{run: cat out/race/summary.md out/outage/summary.md, exit: 0, says: [at-most-once | passed, acked-durable | passed, executed-not-refused | passed]}]
+    then:
+      - {run: cat out/race/summary.md out/outage/summary.md, exit: 0, says: [at-most-once | passed, acked-durable | passed, executed-not-refused | passed]}
+      - {run: cat out/outage/run.json, exit: 0, says: as left by race}
+      - {run: idemstorm check out, exit: 0}
+  - name: a limit that only two scenarios together reach fails neither
+    with: {mistake: budget}
+    run: idemstorm run race storm --out out
+    exit: 0
+    says: [✓ race, ✓ storm]
+    then: [{run: cat out/storm/run.json, exit: 0, lacks: '"rejected"'}]
   - name: a replay that audits a trade fails
     with: {mistake: audit}
     run: idemstorm run race

@@ -1,5 +1,6 @@
 // An order service after ADR-0138. Its trades hold no key, and one table audits trades and replays. MISTAKE chooses a fault:
 //   audit  a replay writes the journal entry of a trade
+//   budget no fault: after 300 trades, each further one is refused
 //   split  the trade commits first, and a second commit completes its key. A retired key stays so, or a late duplicate would trade again
 const http = require('node:http')
 const { createHash } = require('node:crypto')
@@ -31,6 +32,10 @@ async function complete(on, claim, answer) {
 }
 
 async function book({ ticker, lots }, claim) {
+  if (mistake === 'budget' && (await db.query('SELECT FROM trades OFFSET 300 LIMIT 1')).rowCount) {
+    await db.query('DELETE FROM claims WHERE id = $1', [claim])
+    return refusal(403, 'budget_spent')
+  }
   const tx = await db.connect()
   try {
     await tx.query('BEGIN')

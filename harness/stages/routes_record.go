@@ -33,6 +33,7 @@ func (r *recorder) routes(ctx context.Context, private string) (routes []*route,
 	if err != nil {
 		return nil, err
 	}
+	r.setup.savePort()
 	o := r.setup.o // with the repairs of the recording
 	r.heard = heard
 	log := filepath.Join(o.Out, recordLog)

@@ -132,9 +132,20 @@ func (s *setup) saveWait() {
 	if wait == 0 || s.o.File == "" || s.o.explains || s.savedWait == wait || s.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
 		return
 	}
-	fix, why := result.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+s.o.Target.Words().Answer+"."
-	before := sourceOf(s.o)
 	s.savedWait = wait
+	s.saveMeasured(result.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+s.o.Target.Words().Answer+".")
+}
+
+// savePort writes the port that a recorded server has opened in place of the given one. No later start waits for the latter.
+func (s *setup) savePort() {
+	if t := s.o.Target; habit.Of(t).Port.Load() != 0 && t.Start.Port == 0 && !t.Listen && !s.o.explains {
+		s.saveMeasured(result.Fix{Field: "start", Value: fmt.Sprintf("{port: %d}", habit.Of(t).Port.Load())}, "The server chooses its port itself.")
+	}
+}
+
+// saveMeasured writes a line by which the test has run already.
+func (s *setup) saveMeasured(fix result.Fix, why string) {
+	before := sourceOf(s.o)
 	if preflight.Declare(s.o.File, fix) == nil {
 		if before.Rest == s.source.Rest { // the test has run as the file says now
 			s.source.Rest = sourceOf(s.o).Rest

@@ -76,22 +76,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		}
 	}
 
-	open := false
-	for _, run := range runs {
-		glyph := wording.ExitGlyphs[verdict.ExitInconclusive]
-		if exit := run.Verdict.Exit(); exit == verdict.ExitGate || exit == verdict.ExitHeld {
-			glyph = wording.ExitGlyphs[verdict.ExitGate]
-		}
-		lead := model.NewLead(run)
-		for _, why := range slices.Concat(lead.Reasons, lead.Breaks) {
-			if !open {
-				p.Line("")
-			}
-			open = true
-			p.paragraph(yellow, glyph+" "+run.Scenario+": ", why)
-		}
-	}
-
+	p.openPoints(runs)
 	p.loadOfRoutes(runs)
 	if !allPassed(runs) { // a pass needs only its lines
 		p.gatesOf(runs)
@@ -104,6 +89,37 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	}
 	p.Coverage(runs)
 	return p.write(w)
+}
+
+// openPoints prints each reason once, with all scenarios that have it.
+func (p *Printer) openPoints(runs []verdict.Run) {
+	type point struct{ glyph, why string }
+	var points []point
+	scenarios := map[point][]string{}
+	for _, run := range runs {
+		glyph := wording.ExitGlyphs[verdict.ExitInconclusive]
+		if exit := run.Verdict.Exit(); exit == verdict.ExitGate || exit == verdict.ExitHeld {
+			glyph = wording.ExitGlyphs[verdict.ExitGate]
+		}
+		lead := model.NewLead(run)
+		for _, why := range slices.Concat(lead.Reasons, lead.Breaks) {
+			one := point{glyph, why}
+			if scenarios[one] == nil {
+				points = append(points, one)
+			}
+			scenarios[one] = append(scenarios[one], run.Scenario)
+		}
+	}
+	if len(points) > 0 {
+		p.Line("")
+	}
+	for _, one := range points {
+		if names := scenarios[one]; len(names) == 1 {
+			p.paragraph(yellow, one.glyph+" "+names[0]+": ", one.why)
+		} else {
+			p.paragraph(yellow, one.glyph+" ", strings.Join(names, ", ")+": "+one.why)
+		}
+	}
 }
 
 // PassLine is the verdict of several runs that have all passed; "" for any others.

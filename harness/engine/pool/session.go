@@ -32,8 +32,10 @@ type Traffic struct {
 	Without []effect.Kind
 	// Own asks for a new testbed that no other probe gets.
 	Own bool
-	// Kept hands an own testbed on to the next probe that asks for the same. That one takes the Check of Known.
+	// Kept hands an own testbed on to the next probe that asks for the same.
 	Kept bool
+	// Adopts lets the probe of an own testbed take the Check of Known in place of controls.
+	Adopts bool
 	// Options open that testbed, on which the probe sends its own controls. Without them it has one process, and the
 	// pool sends the controls.
 	Options *testbed.Options
@@ -114,7 +116,7 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	}
 	if t.Options != nil {
 		s := sessionOf(l, operation.New(l.Testbed))
-		if s.Operations.Expect(t.Known.Waits); l.Used {
+		if s.Operations.Expect(t.Known.Waits); t.Adopts {
 			s.observe(ctx, started)
 			s.adopt(t)
 		}

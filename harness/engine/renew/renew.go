@@ -134,7 +134,9 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 			w.UsedUp = renewal.RefusalOf(next.answer.Status, serial.Lasting(next.answer.Body), serial.Lasting(third.answer.Body))
 		}
 	case scarce != "":
-		w.Why = scarce + " would run out"
+		if w.Why = scarce + " would run out"; !next.does(work) && e.isOnceForProcess(ctx, next) { // no restart need bring that back
+			e.first.marks = e.first.marks.where(func(k mark) bool { return k.table == "" || next.marks[mark{table: k.table}] })
+		}
 	case next.does(work), e.isOnceForProcess(ctx, next):
 		e.ops.Expect(operation.Waits{Usual: duty.UsualOf(e.first.changes, next.changes)})
 		return renewal.Way{}, nil

@@ -25,8 +25,8 @@ const (
 	leastSamples, ampleSamples = 1.1, 2.0
 )
 
-// spare is the smaller multiple for a slow service, which saves minutes. So it is once the load of an earlier scenario has
-// met the gate, or the suite has failed.
+// spare is the smaller multiple for a slow service, which saves minutes. So it is once an earlier scenario has
+// had heavier load, or has failed.
 func (r *run) spare() float64 {
 	if r.pace != (scenarios.Pace{}) || r.follows != nil || r.HasFailed {
 		return leastSamples

@@ -34,7 +34,7 @@ func (o Options) traffic() pool.Traffic {
 		Target: o.Target, Program: o.Program, Dir: o.Dir, Faults: o.Scenario.Faults, Follow: o.Scenario.NeedsHold(), Lazy: true,
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
 	}}
-	t.Known, t.Kept = o.known(), o.handsOn || o.follows != nil
+	t.Known, t.Adopts, t.Kept = o.known(), o.follows != nil, o.handsOn || o.follows.hasData()
 	if !o.judgesKeyless() {
 		t.Without = []effect.Kind{effect.Keyless}
 	}

@@ -69,7 +69,7 @@ type Options struct {
 	HasFailed  bool            // an earlier scenario has, so no claim is worth a long wait
 	GateRoutes bool            // P99 holds for each protected route
 
-	// NoteUnused is told to which parts the routes have sent nothing. isSure is false if work follows an answer. It may be nil.
+	// NoteUnused is told to which parts the traffic and its jobs have sent nothing. isSure is false if some of that is missing. It may be nil.
 	NoteUnused func(parts []fault.Target, isSure bool)
 
 	Terms     result.Terms
@@ -81,7 +81,7 @@ type Options struct {
 	lender         *Lender   // nil when shares are merged
 	waitsForClaims bool      // see claimAgeing
 	renewsFirst    bool      // see mayBeOfExpiry
-	follows        *handover // nil unless it takes the testbed of an earlier scenario
+	follows        *handover // nil unless it takes the controls of an earlier scenario
 	handsOn        bool      // nothing so far keeps the next scenario from taking its testbed
 }
 

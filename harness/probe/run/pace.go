@@ -81,7 +81,7 @@ func (r *run) keepsKeys() bool {
 // namesPlan reports whether the same seed and pace give the same bytes, so that a command can name their digest.
 // On a shared testbed, the phases and the users may differ from those of the command.
 func (r *run) namesPlan() bool {
-	if r.keepsKeys() || r.follows != nil {
+	if r.keepsKeys() || r.follows.hasData() {
 		return false
 	}
 	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.State == nil && r.Again == ""

@@ -72,27 +72,28 @@ func (r *run) aimAtKeys(context.Context) error {
 	return r.saveScenario()
 }
 
-// watchUse returns two stages, between which each route gets single requests.
-func (r *run) watchUse() (begin, end func(context.Context) error) {
-	count := func() fault.Use {
-		system := r.bed.FaultSystem()
-		use := system.Use()
-		if use[fault.PaymentProvider] = 0; system.Provider != nil {
-			use[fault.PaymentProvider] = system.Provider.Calls()
-		}
-		return use
+// use is what each part has got from the service so far.
+func (r *run) use() fault.Use {
+	system := r.bed.FaultSystem()
+	use := system.Use()
+	if use[fault.PaymentProvider] = 0; system.Provider != nil {
+		use[fault.PaymentProvider] = system.Provider.Calls()
 	}
-	var before fault.Use
-	begin = func(context.Context) error {
-		before = count()
-		return nil
+	return use
+}
+
+func (r *run) countUse(context.Context) error {
+	if r.NoteUnused != nil {
+		r.usedBefore = r.use()
 	}
-	return begin, func(context.Context) error {
-		if r.NoteUnused != nil {
-			r.NoteUnused(count().Unchanged(before), len(r.Target.Companions) == 0 && !r.ops.Traits().DefersWork)
-		}
-		return nil
+	return nil
+}
+
+func (r *run) noteUnused(context.Context) error {
+	if r.usedBefore != nil {
+		r.NoteUnused(r.use().Unchanged(r.usedBefore), r.ended.Unfinished == nil && len(r.facts.Doubts) == 0)
 	}
+	return nil
 }
 
 // doubtDeclinedRoutes keeps a run from passing in which a route answers each new request with an error in a 200. A test

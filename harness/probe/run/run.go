@@ -56,7 +56,9 @@ func lend(ctx context.Context, lender Lender, o Options) (judged verdict.Run, r 
 	default:
 		return judged, r, nil
 	}
-	asked.follows = nil
+	if asked.follows.hasData() {
+		asked.follows = nil
+	}
 	return lend(ctx, lender, asked)
 }
 
@@ -81,6 +83,7 @@ func (o Options) record(ctx context.Context) (verdict.Run, error) {
 		r.buildPlan,    // fixes every operation before the first one is sent
 		r.readBefore,   // environment, balances, and what the servers hold
 		r.beginTraffic, // what changes from here on belongs to the traffic
+		r.countUse,     // what the stores have got so far
 		r.storm,        // sends the operations while the faults strike
 	}
 	if r.Share == nil {
@@ -125,7 +128,7 @@ func (r *run) calibrate(ctx context.Context) error {
 		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.takeCalibration})
 	}
 	if r.follows != nil {
-		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.checkStillServes, r.takeCalibration})
+		return r.runStages(ctx, []func(context.Context) error{r.checkAlways, r.warmUp, r.takeCalibration})
 	}
 	r.Progress.Phase("controls", 0)
 	defer r.Progress.Done()
@@ -133,16 +136,13 @@ func (r *run) calibrate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	count, noteUse := r.watchUse()
 	return r.runStages(ctx, []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
 		r.fillFirst,          // a stock lasts for the following requests
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
 		r.checkRoutes,        // and so does one to each further route
-		count,                // what the stores have got so far
 		r.learnAnswers,       // what a success looks like
 		r.runControls,        // what a fresh, a repeated and a refused request change
-		noteUse,              // what the routes have sent to
 		fit,                  // keys, clients and times for this pace
 	})
 }
@@ -152,6 +152,7 @@ func (r *run) finalStages() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.checkRestarts, // after an interruption
 		r.awaitEffects,  // of queues, whose workers act after the answer
+		r.noteUnused,    // stores that have got nothing of all that
 		r.explainLogins, // that have replaced expired tokens
 		r.readAfter,     // what only running servers can tell
 		r.saveEvidence,  // stops the servers and reads the evidence
@@ -174,11 +175,11 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	}
 	r.losing = fault.LoseData(o.Scenario.Faults)
 	salt := r.Salt
-	if !s.Used { // its process has ended meanwhile
-		r.follows = nil
-	}
-	if r.follows != nil {
-		r.leaves, r.filled = r.follows, r.follows.filled
+	if r.leaves = r.follows; r.follows.hasData() {
+		if !s.Used { // a process has ended meanwhile
+			return nil, errors.Join(errNeedsOwn, s.End(ctx, pool.Spoilt))
+		}
+		r.filled = r.follows.filled
 		binary.BigEndian.PutUint32(salt[:], uint32(len(r.follows.names)))
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "data", Value: "as left by " + strings.Join(r.follows.names, ", ")})
 	}

@@ -43,7 +43,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		return err
 	}
 	defer func() { err = errors.Join(alone.lease.Moved(err), alone.giveBack(ctx, verdict.Run{}, err)) }()
-	if !alone.shared {
+	if alone.observer == nil {
 		alone.client.Seed, alone.losing = r.client.Seed, r.losing
 		alone.openObserver(ctx)
 	}
@@ -100,7 +100,12 @@ func (r *run) isUnexplained() bool {
 
 // mirror sends what another run has sent before its traffic. On a shared testbed that is only the setup.
 func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, err error) {
-	if !r.shared {
+	if r.follows != nil {
+		if err := r.warmUp(ctx); err != nil {
+			return nil, err
+		}
+		r.fill(ctx, of)
+	} else if !r.shared {
 		if err := cmp.Or(r.fillFirst(ctx), r.client.CheckTarget(ctx)); err != nil {
 			return nil, err
 		}

@@ -17,23 +17,29 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// Series runs scenarios one after another. One that has passed without faults leaves its testbed and its controls to the
-// next, if all work of the service ends with its answers.
+// Series runs scenarios one after another. If all work of the service ends with its answers, one that has passed without
+// faults leaves its testbed and its controls to the next. Otherwise each control takes seconds, and only they are left.
 type Series struct {
 	Postgres *testbed.Postgres
 
 	pool *pool.Pool
-	left *handover // nil unless the pool has an idle testbed
+	left *handover // nil if there is nothing to take
 }
 
-// handover is what the scenarios on one testbed leave to the next.
+// handover is what scenarios leave to the next.
 type handover struct {
-	first      *run // which has sent the controls
-	known      calibration.Calibration
-	names      []string // of the scenarios
+	first *run // which has sent the controls
+	known calibration.Calibration
+	lags  bool // work follows the answers
+
+	// The following are of the testbed, if that is left too.
+	names      []string // of the scenarios that have used it
 	executions float64  // that they may have taken from a stock
 	filled     []string // the stocks that they have raised
 }
+
+// hasData reports whether the testbed is left too.
+func (h *handover) hasData() bool { return h != nil && len(h.names) > 0 }
 
 // errNeedsOwn ends a scenario that cannot be judged after the traffic of others.
 var errNeedsOwn = errors.New("the scenario needs a testbed of its own")
@@ -44,14 +50,18 @@ func (s *Series) Run(ctx context.Context, o Options, isLast bool) (verdict.Run, 
 	if err != nil {
 		return verdict.Run{}, err
 	}
-	o.handsOn = !isLast && prepared.mayShare() && !disturbs(prepared.Scenario)
+	o.handsOn = !isLast && prepared.mayShare() && !disturbs(prepared.Scenario) && !o.HasFailed
 	if !s.left.suits(prepared) {
 		judged, _, err := s.runNew(ctx, o)
 		return judged, err
 	}
-	o.follows = s.left
+	o.follows, o.handsOn = s.left, o.handsOn && s.left.hasData()
 	judged, r, err := s.play(ctx, o)
-	if ctx.Err() != nil || r != nil && r.follows == nil || !r.needsOwn(judged.Verdict, err) {
+	stands := !errors.Is(err, errNeedsOwn)
+	if r != nil && r.follows.hasData() {
+		stands = !r.needsOwn(judged.Verdict, err)
+	}
+	if stands || ctx.Err() != nil {
 		return judged, err
 	}
 	again, _, err := s.runNew(ctx, o)
@@ -85,10 +95,14 @@ func (s *Series) runNew(ctx context.Context, o Options) (verdict.Run, *run, erro
 
 func (s *Series) play(ctx context.Context, o Options) (verdict.Run, *run, error) {
 	judged, r, err := lend(ctx, Lender{Pool: s.pool}, o)
-	if s.left = nil; err == nil && r != nil && r.handsOn {
+	switch s.left = nil; {
+	case err != nil || r == nil || r.leaves == nil:
+	case r.handsOn:
 		next := *r.leaves
 		next.names, next.executions, next.filled = append(slices.Clip(next.names), r.Scenario.Name), r.mostExecutions(), r.filled
 		s.left = &next
+	case r.leaves.lags:
+		s.left = r.leaves
 	}
 	return judged, r, err
 }
@@ -97,12 +111,12 @@ func (s *Series) play(ctx context.Context, o Options) (verdict.Run, *run, error)
 func (o Options) mayShare() bool {
 	t := o.Target
 	isChosen := o.Spread && o.fits() && o.Pace == nil && o.Plan == "" && o.Send == nil && !o.Scenario.NeedsHold()
-	return isChosen && !o.HasFailed && pool.Applies(t) && !t.HasRunningStore() && len(t.Seed.Command) == 0 && CanShare(o.Scenario.Faults)
+	return isChosen && pool.Applies(t) && !t.HasRunningStore() && len(t.Seed.Command) == 0 && CanShare(o.Scenario.Faults)
 }
 
 // suits reports whether a scenario would open the same testbed, and send no other controls.
 func (h *handover) suits(o Options) bool {
-	if h == nil || !o.mayShare() || o.asksForRefusals() {
+	if h == nil || !o.mayShare() || h.hasData() && o.asksForRefusals() {
 		return false
 	}
 	first := h.first
@@ -135,7 +149,7 @@ func (r *run) needsOwn(v verdict.Verdict, failed error) bool {
 	switch exit := v.Exit(); {
 	case exit == verdict.ExitViolated:
 		return !slices.ContainsFunc(v.Findings, namesKey)
-	case failed != nil, r == nil, r.wasRefused: // a limit may have kept requests from their race or fault
+	case failed != nil, r.wasRefused: // a limit may have kept requests from their race or fault
 		return true
 	case exit == verdict.ExitInconclusive:
 		return len(r.Scenario.Faults) == 0 || r.mayRunOut || r.ops.Limited() != nil
@@ -145,14 +159,31 @@ func (r *run) needsOwn(v verdict.Verdict, failed error) bool {
 
 // noteControls keeps them for the next scenario.
 func (r *run) noteControls(pace scenarios.Pace) {
-	set, traits := r.controls.Set(), r.ops.Traits()
-	if r.handsOn = r.handsOn && set.Prompt() && !traits.DefersWork && !traits.HasBackgroundWork; r.handsOn {
-		check := &calibration.Check{Controls: set, Meanings: r.contract.Meanings, Pace: pace, Doubled: r.client.Doubled}
-		r.leaves = &handover{first: r, known: calibration.Calibration{Check: check, Waits: r.ops.Waits()}}
+	if !r.handsOn {
+		return
 	}
+	check := &calibration.Check{Controls: r.controls.Set(), Meanings: r.contract.Meanings, Pace: pace, Doubled: r.client.Doubled}
+	r.leaves = &handover{first: r, lags: r.ops.Traits().Lags, known: calibration.Calibration{Check: check, Waits: r.ops.Waits()}}
+	r.handsOn = check.Controls.Prompt() && !r.ops.Traits().DefersWork && !r.ops.Traits().HasBackgroundWork
 }
 
-// checkStillServes ends a scenario for which earlier ones have used something up.
+// warmUp takes the place of the controls.
+func (r *run) warmUp(ctx context.Context) error {
+	if r.follows.hasData() {
+		return r.checkStillServes(ctx)
+	}
+	r.Target = r.ops.Waits().Complete(r.Target)
+	if len(r.follows.first.filled) > 0 {
+		_ = r.fillFirst(ctx) // the next request has its error
+	}
+	if err := errors.Join(r.client.CheckTarget(ctx), r.checkStillServes(ctx)); err != nil {
+		return errors.Join(errNeedsOwn, err)
+	}
+	r.settle(ctx)
+	return nil
+}
+
+// checkStillServes ends a scenario one of whose routes does not work, as when earlier ones have used something up.
 func (r *run) checkStillServes(ctx context.Context) error {
 	for _, name := range r.Scenario.Routes() {
 		e, _ := r.Target.Endpoint(name)

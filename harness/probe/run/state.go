@@ -39,7 +39,8 @@ type run struct {
 		Traffic() workload.Traffic
 	}
 	shared     bool           // with the other probes of a test, whose calibration the run takes
-	leaves     *handover      // if it hands its testbed on
+	leaves     *handover      // nil unless a later scenario may take its controls
+	usedBefore fault.Use      // the traffic; nil if nobody asks
 	deadlocks  int64          // before the traffic
 	pace       scenarios.Pace // that the scenario was fitted to
 	stocks     []string       // the places from which requests take, and which may not last

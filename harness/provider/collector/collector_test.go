@@ -18,6 +18,7 @@ func TestACollectorIsKnownByItsProtocolAlone(t *testing.T) {
 		{"http://x/api/v2/spans", "", `[{"id":"1","traceId":"2"}]`, "Zipkin"},
 		{"http://x/metrics/job/shop/instance/1", "", "# HELP orders\norders 1\n", "Prometheus push"},
 		{"http://x/v0.4/traces", "Datadog-Meta-Lang: go", "\x90", "Datadog"},
+		{"http://x/config/v1/agents?service.name=shop", "", "", "Elastic APM"},
 
 		{"https://o1.ingest.sentry.io/orders", "", "{}", ""},
 		{"http://x/api/42/envelope/", "", `{"to":"ann"}`, ""},

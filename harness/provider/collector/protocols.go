@@ -36,6 +36,7 @@ var protocols = []protocol{
 	known("New Relic", ok, `^/agent_listener/invoke_raw_method$`, query("license_key")),
 	known("New Relic", accepted, `^/(metric|trace|log)/v1$`, header("Api-Key", ""), header("X-License-Key", ""), header("X-Insert-Key", "")),
 	known("Elastic APM", accepted, `/intake/v2/events$`, content("ndjson")),
+	known("Elastic APM", ok, `/config/v1/agents$`, query("service.name")),
 	known("Honeycomb", ok, `^/1/(batch|events)/`, header("X-Honeycomb-Team", "")),
 	known("Splunk", ok, `^/services/collector`, header("Authorization", "Splunk ")),
 	known("Application Insights", ok, `^/v2(\.1)?/track$`, body(`"iKey"`)),

@@ -4,12 +4,12 @@
 # No program here keeps its tables for debuggers, and without them packages compile and link faster.
 export GOFLAGS := $(strip $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
 
-# Nearly every test with the tag live starts servers, and waits for them now and then. Two packages more than there are processors, with two tests at a time, keeps them busy.
+# Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy. More only makes requests time out.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 # The first one runs every cases.yaml.
-SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/tests/endtoend ./harness/tests/live ./cmd/bench \
+SLOW := ./target/internal/cases ./harness/tests/live ./cmd/idemstorm ./harness/tests/endtoend ./cmd/bench ./target/cases/mixtures \
   ./target/cases/services ./target/published/examples ./target/samples/api ./harness/engine/explore ./harness/store/server/postgres ./reports
-PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
 TEST = $(GO) test -vet=off -timeout 3h

@@ -32,6 +32,7 @@ const (
 	stayOpen       = "A call without an answer may have been carried out. Answer 5xx, store nothing, and let the retry call again under the same key."
 	queueLast      = "Queue the job after the commit, and again if a retry finds its work undone. Or let the job fail until it finds the rows."
 	answerDoubt    = "An error does not mean that nothing was committed. Answer 5xx for an error of the database."
+	answerError    = "Answer 5xx for an error of a store, also in the check of a log-in."
 	repeatSafely   = "A write without an answer may have taken effect. Give it an id by which its store or its receiver knows a repetition, or turn the client's retries off."
 	readPrimary    = "Look for the key at the address where it is written, or let a unique index refuse the second row."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
@@ -218,6 +219,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The other service carried out the call, and the service treated the fault as a refusal.", stayOpen
 	case worst.Invariant == "executed-not-refused" && p.Tries == 1 && slices.Contains([]string{"cut-after", duringStep}, p.Fault):
 		return "The write took effect, and the service answered its error with a refusal, which no client repeats.", answerDoubt
+	case worst.Invariant == "executed-not-refused" && len(p.durable) == 0 && p.Final == "rejected":
+		return "The service answered the fault with a refusal, although an earlier request had done the work.", answerError
 	case lost && worst.Published:
 		return "The fault stopped the message, and no retry published it.", publishFromOutbox
 	case lost && succeeded(p.Final) && has(p.durable, stored) && has(p.missing, (*access).isCall) && (split || !has(p.missing, stored)):

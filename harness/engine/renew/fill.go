@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/service"
 	"github.com/idemstorm/idemstorm/harness/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -61,6 +62,14 @@ func (f *Filler) FillFirst(ctx context.Context, e *target.Endpoint) {
 		for _, user := range users[1:] {
 			f.raise(ctx, places, f.execute(ctx, e, user))
 		}
+	}
+}
+
+// Raise applies one of Sums before any request.
+func (f *Filler) Raise(ctx context.Context, sum capture.Scale) {
+	place := effect.Place{Table: sum.Table, Column: sum.Column}.String()
+	if f.mayRaise([]string{place}) && f.Ops.Observer().Edit(ctx, sum) == nil {
+		f.Filled = schedule.AddNew(f.Filled, place)
 	}
 }
 

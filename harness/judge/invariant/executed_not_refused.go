@@ -75,7 +75,8 @@ var executedNotRefused = Invariant{
 			offer := ix.acceptRefusedReplay(refused)
 			v.Sentence += offer
 			v.Parts.Repeats, v.Parts.Details = shown == "", strings.TrimSpace(offer)
-			v.OfAnswer = ix.promisesNoReplay()
+			isOfLogin := refused.status == http.StatusUnauthorized && success != nil // the client logs in, and keeps its key
+			v.OfAnswer = ix.promisesNoReplay() || isOfLogin
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)

@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/facts/result"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/testbed/userdata"
@@ -78,11 +79,13 @@ type Options struct {
 	P99       time.Duration // adds a gate on the service time of undisturbed requests, if not 0
 	MaxErrors *float64      // overrides the scenario's limit on errors; nil keeps it
 
-	lender         *Lender   // nil when shares are merged
-	waitsForClaims bool      // see claimAgeing
-	renewsFirst    bool      // see mayBeOfExpiry
-	follows        *handover // nil unless it takes the controls of an earlier scenario
-	handsOn        bool      // nothing so far keeps the next scenario from taking its testbed
+	lender         *Lender         // nil when shares are merged
+	waitsForClaims bool            // see claimAgeing
+	renewsFirst    bool            // see mayBeOfExpiry
+	bearsRefusals  bool            // see errOnlySuspected
+	raises         []capture.Scale // before the first request
+	follows        *handover       // nil unless it takes the controls of an earlier scenario
+	handsOn        bool            // nothing so far keeps the next scenario from taking its testbed
 }
 
 // Send is loadgen.Run for a plan that can be shared out.

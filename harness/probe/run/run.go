@@ -47,6 +47,8 @@ func lend(ctx context.Context, lender Lender, o Options) (judged verdict.Run, r 
 		err = errors.Join(err, r.giveBack(ctx, judged, err))
 	}
 	switch {
+	case errors.Is(err, errOnlySuspected) && ctx.Err() == nil:
+		asked.bearsRefusals = true
 	case err != nil, ctx.Err() != nil:
 		return judged, r, err
 	case r.mayBeOfAgeing(judged.Verdict):
@@ -151,6 +153,7 @@ func (r *run) calibrate(ctx context.Context) error {
 func (r *run) finalStages() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.checkRestarts, // after an interruption
+		r.checkRefusals, // of new keys
 		r.awaitEffects,  // of queues, whose workers act after the answer
 		r.noteUnused,    // stores that have got nothing of all that
 		r.explainLogins, // that have replaced expired tokens

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -22,8 +23,9 @@ import (
 type Series struct {
 	Postgres *testbed.Postgres
 
-	pool *pool.Pool
-	left *handover // nil if there is nothing to take
+	pool   *pool.Pool
+	left   *handover                  // nil if there is nothing to take
+	raises map[string][]capture.Scale // by load, once it has run out; empty if none has helped
 }
 
 // handover is what scenarios leave to the next.
@@ -51,21 +53,47 @@ func (s *Series) Run(ctx context.Context, o Options, isLast bool) (verdict.Run, 
 		return verdict.Run{}, err
 	}
 	o.handsOn = !isLast && prepared.mayShare() && !disturbs(prepared.Scenario) && !o.HasFailed
-	if !s.left.suits(prepared) {
-		judged, _, err := s.runNew(ctx, o)
+	load := fmt.Sprint(o.Target.Digest(), o.Routes)
+	raises, hasTried := s.raises[load]
+	o.raises = raises
+	judged, r, err := s.follow(ctx, o, s.left.suits(prepared), !hasTried)
+	if hasTried || !r.mayRaise(judged.Verdict) || err != nil || ctx.Err() != nil {
 		return judged, err
 	}
-	o.follows, o.handsOn = s.left, o.handsOn && s.left.hasData()
-	judged, r, err := s.play(ctx, o)
+	if s.raises == nil {
+		s.raises = map[string][]capture.Scale{}
+	}
+	s.raises[load], o.raises = r.sums, r.sums
+	if judged, r, err = s.runNew(ctx, o); err == nil && r != nil && !r.hasRunOut || ctx.Err() != nil {
+		return judged, err
+	}
+	s.raises[load], o.raises = nil, nil // the result must be about the user's own data
+	judged, _, err = s.runNew(ctx, o)
+	return judged, err
+}
+
+// mayRaise reports whether a run has run out of a sum, and has found nothing.
+func (r *run) mayRaise(v verdict.Verdict) bool {
+	return r != nil && len(r.sums) > 0 && v.Exit() != verdict.ExitViolated
+}
+
+// follow runs a scenario with what earlier ones have left if that suits it, and otherwise by itself.
+func (s *Series) follow(ctx context.Context, o Options, suits, mayRaise bool) (verdict.Run, *run, error) {
+	if !suits {
+		return s.runNew(ctx, o)
+	}
+	follower := o
+	follower.follows, follower.handsOn = s.left, o.handsOn && s.left.hasData()
+	judged, r, err := s.play(ctx, follower)
 	stands := !errors.Is(err, errNeedsOwn)
 	if r != nil && r.follows.hasData() {
-		stands = !r.needsOwn(judged.Verdict, err)
+		stands = !r.needsOwn(judged.Verdict, err) || err == nil && mayRaise && r.mayRaise(judged.Verdict)
 	}
 	if stands || ctx.Err() != nil {
-		return judged, err
+		return judged, r, err
 	}
-	again, _, err := s.runNew(ctx, o)
-	return doubted(again, judged.Verdict), err
+	again, r, err := s.runNew(ctx, o)
+	return doubted(again, judged.Verdict), r, err
 }
 
 // doubted keeps a repetition from passing after a failure, which may have been a rare race.
@@ -89,7 +117,7 @@ func (s *Series) runNew(ctx context.Context, o Options) (verdict.Run, *run, erro
 	if err := s.Close(ctx); err != nil {
 		return verdict.Run{}, nil, err
 	}
-	s.pool, o.follows = pool.One(s.Postgres).For(o.State), nil
+	s.pool = pool.One(s.Postgres).For(o.State)
 	return s.play(ctx, o)
 }
 

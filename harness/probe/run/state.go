@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/facts/history"
 	"github.com/idemstorm/idemstorm/harness/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/store/capture"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/testbed/fault"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -38,17 +39,20 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
-	shared     bool           // with the other probes of a test, whose calibration the run takes
-	leaves     *handover      // nil unless a later scenario may take its controls
-	usedBefore fault.Use      // the traffic; nil if nobody asks
-	deadlocks  int64          // before the traffic
-	pace       scenarios.Pace // that the scenario was fitted to
-	stocks     []string       // the places from which requests take, and which may not last
-	filled     []string       // those of them that were raised
-	aged       []string       // the keys without a success whose claims were set back
-	wasRefused bool           // the action of some key
-	mayRunOut  bool           // some stocks could not be filled
-	owners     service.Owners // see rowOwners
+	shared     bool            // with the other probes of a test, whose calibration the run takes
+	leaves     *handover       // nil unless a later scenario may take its controls
+	usedBefore fault.Use       // the traffic; nil if nobody asks
+	deadlocks  int64           // before the traffic
+	pace       scenarios.Pace  // that the scenario was fitted to
+	stocks     []string        // the places from which requests take, and which may not last
+	filled     []string        // those of them that were raised
+	aged       []string        // the keys without a success whose claims were set back
+	refusals   *refusals       // nil if they are not followed
+	hasRunOut  bool            // a route refuses each new request
+	sums       []capture.Scale // that may let it last
+	wasRefused bool            // the action of some key
+	mayRunOut  bool            // some stocks could not be filled
+	owners     service.Owners  // see rowOwners
 	facts      verdict.Run
 	started    time.Time // of the testbed
 	ops        operation.Runner

@@ -26,6 +26,9 @@ func (r *run) fillFirst(ctx context.Context) error {
 	if !r.observer.Active() { // a serial control has its own by now
 		defer r.ops.Observe(ctx, r.started).Close()
 	}
+	for _, sum := range r.raises {
+		f.Raise(ctx, sum)
+	}
 	for _, name := range r.Scenario.Routes() {
 		if e, _ := r.Target.Endpoint(name); !e.NoKey && !e.UsesPosition() {
 			f.FillFirst(ctx, e)
@@ -62,7 +65,11 @@ func (r *run) fill(ctx context.Context, of *run) renew.Filler {
 	controls := of.freshControls()
 	for _, route := range slices.Sorted(maps.Keys(controls)) {
 		e, _ := r.Target.Endpoint(route)
-		f.Fill(ctx, e, controls[route])
+		var changes [][]effect.Change
+		for _, w := range controls[route] {
+			changes = append(changes, w.Changes)
+		}
+		f.Fill(ctx, e, changes)
 	}
 	return f
 }
@@ -79,16 +86,16 @@ func (r *run) mostExecutions() float64 {
 	return 4 * keys
 }
 
-// freshControls lists the changes of each fresh control, by route.
-func (r *run) freshControls() map[string][][]effect.Change {
-	facts, byRoute := r.observer.Facts(), map[string][][]effect.Change{}
+// freshControls lists them by route.
+func (r *run) freshControls() map[string][]effect.Window {
+	facts, byRoute := r.observer.Facts(), map[string][]effect.Window{}
 	for _, route := range facts.Routes {
 		if route.Main {
 			route.Controls = slices.Concat(facts.Controls, route.Controls)
 		}
 		for _, w := range route.Controls {
 			if w.Kind == effect.Fresh {
-				byRoute[route.ID] = append(byRoute[route.ID], w.Changes)
+				byRoute[route.ID] = append(byRoute[route.ID], w)
 			}
 		}
 	}

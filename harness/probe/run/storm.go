@@ -141,7 +141,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	} else {
 		config.Enter, config.Admit = r.renewingFirst(clock.enter), timeline.Admit
 		shown, endShown := r.showingLive(atGate.watching(striking, config))
-		sent, err = loadgen.Run(ctx, r.stoppingAtLimit(shown, stop))
+		sent, err = loadgen.Run(ctx, r.stoppingWhenRefused(r.stoppingAtLimit(shown, stop), stop))
 		endShown()
 	}
 	if err = errors.Join(err, stopSpill()); err != nil {
@@ -156,6 +156,8 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		why := "a signal"
 		if r.ops.Limited() != nil {
 			why = "the rate limit of the service"
+		} else if r.refusals != nil && r.refusals.stopped {
+			why = "the refusals of new requests"
 		}
 		note("interrupted", "the run was stopped by "+why)
 		faults = nil

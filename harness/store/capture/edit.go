@@ -16,7 +16,7 @@ import (
 
 // This file has the writes with which a test makes room in data that it rewinds.
 
-// Edit is one of Set, Assign, Delete, DeleteAlike, Reopen, Rename and Resize.
+// Edit is one of Set, Assign, Scale, Delete, DeleteAlike, Reopen, Rename and Resize.
 type Edit interface {
 	Rows() Group
 	SQL(quotedTable string, d Dialect) string
@@ -101,6 +101,18 @@ func (e Assign) SQL(table string, d Dialect) string {
 		set = d.Equals(e.Column, value)
 	}
 	return "UPDATE " + table + " SET " + set + e.whereFew(table, MostAssigned, d)
+}
+
+// Scale multiplies a column of a group, unless the group has more than MostAssigned rows. Only SQL stores can.
+type Scale struct {
+	Group
+	Column string
+	By     int
+}
+
+// SQL implements Edit.
+func (e Scale) SQL(table string, d Dialect) string {
+	return fmt.Sprintf("UPDATE %s SET %s = %[2]s * %d%s", table, d.Quote(e.Column), e.By, e.whereFew(table, MostAssigned, d))
 }
 
 func (g Group) whereFew(table string, most int, d Dialect) string {

@@ -1,15 +1,15 @@
-# Habits of real services that must not cost a start or a wait for each request.
+# Habits of real services that must cost neither minutes nor a verdict.
 linux: true
 copy: [., ../refunds/package.json, ../refunds/package-lock.json]
 npm: .
 write:
   idemstorm.yaml: |
     version: 6
-    start: {command: [node, server.js], downloads: false, env: {HABIT: <habit>, TWICE: "<twice>"}}
+    start: {command: [node, server.js], downloads: false, env: {HABIT: <habit>, TWICE: "<twice>", QUOTA: "<quota>"}}
     schema: {file: schema.sql}
     <more>
     <request>
-with: {twice: "", more: "", request: "request: {path: /payments}"}
+with: {twice: "", quota: "", more: "", request: "request: {path: /payments}"}
 
 cases:
   - name: a call that each process makes once needs no restarts
@@ -39,3 +39,18 @@ cases:
     run: idemstorm run --suite quick
     exit: 0
     says: "redis-outage: the routes send nothing"
+  - name: a balance that is a sum of entries is raised
+    with: {habit: ledger, request: "request: {path: /payments, body: {amount: '1.00'}}"}
+    run: idemstorm run race --pace none --out out
+    exit: 0
+    then: [{run: cat out/race/run.json, exit: 0, says: "entries.cents, which might have run out"}]
+  - name: a route that has run out for good is named
+    with: {habit: ledger, quota: "1", request: "request: {path: /payments, body: {amount: '1.00'}}"}
+    run: idemstorm run race --pace none
+    exit: 5
+    says: [POST /payments has run out after, no funds]
+  - name: a 401 for an error of the database is a warning
+    with: {habit: login}
+    run: idemstorm test --only fail-open --time 1h
+    exit: 0
+    says: [was answered 401, also in the check of a log-in, --strict]

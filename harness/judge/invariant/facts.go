@@ -178,7 +178,8 @@ type scope struct {
 
 // details are what most keys of a large run lack. Those share noDetails, so change them only through edit.
 type details struct {
-	spelled []string // header lines of a malformed key only
+	kills   []*window // the faults among them that kill a server
+	spelled []string  // header lines of a malformed key only
 	said    map[history.Ref]errorText
 	cut     []attempt // requests that were sent in part: no part of the key's life
 	holds   []hold

@@ -200,6 +200,26 @@ func TestOnlyAKeyWithoutARaceShowsAHarmAfterAFailure(t *testing.T) {
 	}
 }
 
+func TestARequestThatWasKilledRacesWithNoRetry(t *testing.T) {
+	for fault, isAfterFailure := range map[string]bool{"replica-kill": true, "path-hang": false} {
+		s := newStory()
+		s.strike(1, 0, nil, 90, 100, 200)
+		for _, e := range s.events {
+			e.Fault.Name = fault
+		}
+		op := s.order(k1, "a")
+		s.ask(op, 80, 110, "lost")
+		s.ask(op, 250, 260, contract.AnswerFresh)
+		s.execute(op)
+		s.execute(op)
+		findings := Judge(s.input()).Findings
+		v := findings[slices.IndexFunc(findings, func(f verdict.Finding) bool { return f.Invariant == "at-most-once" })].Violations[0]
+		if v.Harms == "" || (v.AfterFailure == v.Harms) != isAfterFailure {
+			t.Errorf("%s: of %q, %q follow a failure", fault, v.Harms, v.AfterFailure)
+		}
+	}
+}
+
 func TestTheKeysOfARunAreThoseOfItsRoutes(t *testing.T) {
 	withReads, onlyReads := []verdict.Endpoint{{Keys: 5}, {}, {Keys: 4}}, []verdict.Endpoint{{}}
 	if a, b := keysOfRoutes(withReads, 12), keysOfRoutes(onlyReads, 12); a != 9 || b != 12 {

@@ -236,7 +236,7 @@ func (ix *index) recoveryAdvice(sc *scope, last *attempt) (hint string) {
 	if slices.Contains(busy, last.answer()) && ix.contract.StaleAfter == 0 {
 		hint += " If a claim expires later, write in the target file how long it lasts: lock_lifetime"
 	}
-	killed := slices.ContainsFunc(ix.windows, func(w window) bool { return strings.HasPrefix(w.name, "replica-kill") })
+	killed := slices.ContainsFunc(ix.windows, window.kills)
 	if !last.hasAnswer() && !ix.contract.RecoveryStated && killed {
 		hint += " If a store keeps the locks of a killed process for longer, write in the target file how long: recovers_within"
 	}

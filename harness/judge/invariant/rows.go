@@ -111,11 +111,13 @@ func (s *scope) violation(sentence string, shownBy ...*attempt) violation {
 	return v
 }
 
-// isInTurn reports whether each request had its answer before the next one was sent.
+// isInTurn reports whether each request had its answer, or had died with its server, before the next one was sent.
 func (s *scope) isInTurn() bool {
 	all := slices.SortedFunc(slices.Values(s.attempts()), func(a, b attempt) int { return cmp.Compare(a.sent, b.sent) })
 	for i := 1; i < len(all); i++ {
-		if before := &all[i-1]; !before.hasAnswer() || before.done > all[i].sent {
+		before := &all[i-1]
+		hasKilled := func(w *window) bool { return w.affectedRequest(int(before.replica), before.done, before.done) }
+		if !before.hasAnswer() && !slices.ContainsFunc(s.kills, hasKilled) || before.done > all[i].sent {
 			return false
 		}
 	}

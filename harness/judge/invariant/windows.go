@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/facts/contract"
@@ -25,6 +26,8 @@ type window struct {
 	replica  int  // the only replica whose requests it strikes; 0: those of all
 	name     string
 }
+
+func (w window) kills() bool { return strings.HasPrefix(w.name, "replica-kill") }
 
 // flag is a switch of the server, with its value from a moment on.
 type flag struct {
@@ -124,6 +127,9 @@ func (ix *index) markExceptions() {
 			w := &ix.windows[i]
 			if s.find(func(a *attempt) bool { return w.affectedRequest(int(a.replica), a.sent, a.done) }) != nil {
 				s.edit().faults = append(s.faults, w.id)
+				if w.kills() {
+					s.kills = append(s.kills, w)
+				}
 			}
 		}
 		// A busy machine, whose store answers past the deadline, is an outage that no fault planned. The server counts it, and goes on without dedup.

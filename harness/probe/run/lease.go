@@ -116,6 +116,7 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	if len(r.Scenario.Faults) > 0 {
 		r.lease.NoteFaults()
 	}
+	r.handsOn = r.handsOn && state == pool.Quiet
 	return r.lease.End(ctx, state)
 }
 

@@ -19,7 +19,6 @@ cases:
     says: [✓ race, ✓ outage]
     then:
       - {run: cat out/race/summary.md out/outage/summary.md, exit: 0, says: [at-most-once | passed, acked-durable | passed, executed-not-refused | passed]}
-      - {run: cat out/outage/run.json, exit: 0, says: as left by race}
       - {run: idemstorm check out, exit: 0}
   - name: a limit that only two scenarios together reach fails neither
     with: {mistake: budget}

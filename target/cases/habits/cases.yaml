@@ -22,6 +22,11 @@ cases:
     run: idemstorm test --only explore --time 1h
     exit: 0
     then: [{run: cat idemstorm.yaml, exit: 0, says: "port: 38080"}]
+  - name: scenarios share the start of a service without late work
+    with: {habit: none}
+    run: idemstorm run race storm --out out
+    exit: 0
+    then: [{run: cat out/storm/run.json, exit: 0, says: [as left by race, wallets.cents]}]
   - name: scenarios share the controls of a service with late work
     with: {habit: relay, more: "effects_within: 1s"}
     run: idemstorm run race storm --out out

@@ -90,10 +90,30 @@ func (r *run) countUse(context.Context) error {
 }
 
 func (r *run) noteUnused(context.Context) error {
-	if r.usedBefore != nil {
-		r.NoteUnused(r.use().Unchanged(r.usedBefore), r.ended.Unfinished == nil && len(r.facts.Doubts) == 0)
+	if r.usedBefore == nil {
+		return nil
 	}
+	use := r.use()
+	if r.observer.Active() && r.bed.Provider == nil && !r.mayCall() {
+		use[fault.PaymentProvider] = r.usedBefore[fault.PaymentProvider] // a process also calls by itself, as to report metrics
+	}
+	r.NoteUnused(use.Unchanged(r.usedBefore), r.ended.Unfinished == nil && len(r.facts.Doubts) == 0)
 	return nil
+}
+
+// mayCall reports whether a new request has called another service. For a route without controls, any call of the traffic counts.
+func (r *run) mayCall() bool {
+	calls := func(w effect.Window) bool {
+		return slices.ContainsFunc(w.Changes, func(c effect.Change) bool { return c.Store == effect.Calls })
+	}
+	fresh := r.freshControls()
+	return slices.ContainsFunc(r.Scenario.Routes(), func(name string) bool {
+		e, _ := r.Target.Endpoint(name)
+		if controls := fresh[e.Name()]; controls != nil {
+			return slices.ContainsFunc(controls, calls)
+		}
+		return !e.IsRead() && (calls(r.ended.Window) || r.observer.Facts().Spilled)
+	})
 }
 
 // doubtDeclinedRoutes keeps a run from passing in which a route answers each new request with an error in a 200. A test

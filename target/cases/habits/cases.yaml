@@ -28,7 +28,7 @@ cases:
     exit: 0
     then: [{run: cat out/storm/run.json, exit: 0, says: [as left by race, wallets.cents]}]
   - name: scenarios share the controls of a service with late work
-    with: {habit: relay, more: "effects_within: 1s"}
+    with: {habit: relay}
     run: idemstorm run race storm --out out
     exit: 0
     then: [{run: cat out/storm/run.json, exit: 0, lacks: as left by}]

@@ -28,10 +28,11 @@ cases:
     exit: 0
     then: [{run: cat out/storm/run.json, exit: 0, says: [as left by race, wallets.cents]}]
   - name: scenarios share the controls of a service with late work
-    with: {habit: relay}
+    with: {habit: relay, more: "effects_within: 1s"}
     run: idemstorm run race storm --out out
     exit: 0
     then: [{run: cat out/storm/run.json, exit: 0, lacks: as left by}]
+  - {name: those controls find a relay by themselves, sets: rules, with: {habit: relay}, run: idemstorm run race storm, exit: 0}
   - name: each scenario fails by those controls
     sets: rules
     with: {habit: relay, twice: "1", more: "effects_within: 1s"}

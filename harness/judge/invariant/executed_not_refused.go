@@ -75,7 +75,8 @@ var executedNotRefused = Invariant{
 			offer := ix.acceptRefusedReplay(refused)
 			v.Sentence += offer
 			v.Parts.Repeats, v.Parts.Details = shown == "", strings.TrimSpace(offer)
-			isOfLogin := refused.status == http.StatusUnauthorized && success != nil // the client logs in, and keeps its key
+			// A fault may have struck the check of the log-in. The client then logs in again, and keeps its key.
+			isOfLogin := refused.status == http.StatusUnauthorized && success != nil && len(sc.faults) > 0
 			v.OfAnswer = ix.promisesNoReplay() || isOfLogin
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {

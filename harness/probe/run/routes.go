@@ -94,7 +94,7 @@ func (r *run) noteUnused(context.Context) error {
 		return nil
 	}
 	use := r.use()
-	if r.observer.Active() && r.bed.Provider == nil && !r.mayCall() {
+	if r.observer.Active() && r.bed.Provider == nil && len(r.Target.CountedCalls()) == 0 && !r.mayCall() {
 		use[fault.PaymentProvider] = r.usedBefore[fault.PaymentProvider] // a process also calls by itself, as to report metrics
 	}
 	r.NoteUnused(use.Unchanged(r.usedBefore), r.ended.Unfinished == nil && len(r.facts.Doubts) == 0)

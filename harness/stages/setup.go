@@ -136,14 +136,14 @@ func (s *setup) saveWait() {
 	s.saveMeasured(result.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+s.o.Target.Words().Answer+".")
 }
 
-// savePort writes the port that a recorded server has opened in place of the given one. No later start waits for the latter.
+// savePort writes the port that a recorded server has opened in place of the given one. Later tests then start sooner.
 func (s *setup) savePort() {
 	if t := s.o.Target; habit.Of(t).Port.Load() != 0 && t.Start.Port == 0 && !t.Listen && !s.o.explains {
 		s.saveMeasured(result.Fix{Field: "start", Value: fmt.Sprintf("{port: %d}", habit.Of(t).Port.Load())}, "The server chooses its port itself.")
 	}
 }
 
-// saveMeasured writes a line by which the test has run already.
+// saveMeasured writes a line that the running test follows already.
 func (s *setup) saveMeasured(fix result.Fix, why string) {
 	before := sourceOf(s.o)
 	if preflight.Declare(s.o.File, fix) == nil {

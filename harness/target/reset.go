@@ -13,7 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target/sqlschema"
 )
 
-// Reset brings the service back to its first state after each start, in one of four ways; sql may also follow another. It runs when the servers
+// Reset brings the service back to its first state before it is tested, in one of four ways; sql may also follow another. It runs when the servers
 // are ready, so it also seeds a service that creates its tables itself.
 type Reset struct {
 	Command []string `yaml:"command"` // runs with the server's environment

@@ -134,7 +134,8 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 			w.UsedUp = renewal.RefusalOf(next.answer.Status, serial.Lasting(next.answer.Body), serial.Lasting(third.answer.Body))
 		}
 	case scarce != "":
-		if w.Why = scarce + " would run out"; !next.does(work) && e.isOnceForProcess(ctx, next) { // no restart need bring that back
+		w.Why = scarce + " would run out"
+		if !next.does(work) && e.isOnceForProcess(ctx, next) { // later operations need not repeat that part
 			e.first.marks = e.first.marks.where(func(k mark) bool { return k.table == "" || next.marks[mark{table: k.table}] })
 		}
 	case next.does(work), e.isOnceForProcess(ctx, next):

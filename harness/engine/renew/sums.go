@@ -18,29 +18,28 @@ import (
 
 var numbers = regexp.MustCompile(`\b\d+(\.\d+)?\b`)
 
-// Sums returns the edits that multiply the columns in which each new row of some fresh controls has an amount of the request.
+// Sums returns an edit for each column that holds an amount of the request in all new rows of some fresh controls.
 func Sums(fresh []effect.Window, by int) (edits []capture.Scale) {
-	type place struct{ table, column string }
-	var places []place
-	isAmount := map[place]bool{}
+	var places []effect.Place
+	isAmount := map[effect.Place]bool{}
 	for _, w := range fresh {
 		for _, c := range w.Changes {
 			if c.Old != nil || c.Leaves() {
 				continue
 			}
 			for column, value := range gjson.ParseBytes(c.New).ForEach {
-				at := place{c.Table, column.Str}
+				at := effect.Place{Table: c.Table, Column: column.Str}
 				was, isKnown := isAmount[at]
 				if !isKnown {
 					places = append(places, at)
 				}
-				isAmount[at] = (was || !isKnown) && hasAmount(w.Request, math.Abs(value.Float())) && !strings.HasSuffix(strings.ToLower(at.column), "id")
+				isAmount[at] = (was || !isKnown) && hasAmount(w.Request, math.Abs(value.Float())) && !strings.HasSuffix(strings.ToLower(at.Column), "id")
 			}
 		}
 	}
 	for _, at := range places {
 		if isAmount[at] {
-			edits = append(edits, capture.Scale{Group: capture.Group{Table: at.table}, Column: at.column, By: by})
+			edits = append(edits, capture.Scale{Group: capture.Group{Table: at.Table}, Column: at.Column, By: by})
 		}
 	}
 	return edits

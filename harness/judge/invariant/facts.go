@@ -178,12 +178,12 @@ type scope struct {
 
 // details are what most keys of a large run lack. Those share noDetails, so change them only through edit.
 type details struct {
-	kills   []*window // the faults among them that kill a server
-	spelled []string  // header lines of a malformed key only
+	spelled []string // header lines of a malformed key only
 	said    map[history.Ref]errorText
 	cut     []attempt // requests that were sent in part: no part of the key's life
 	holds   []hold
-	faults  []int // ids of those that its attempts may have felt
+	faults  []int     // ids of those that its attempts may have felt
+	kills   []*window // those of them that kill a server
 	orders  []*evidence.Order
 	audits  []*evidence.Audit // business rows
 	replays []int32           // places in index.replays

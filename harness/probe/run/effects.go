@@ -30,7 +30,7 @@ const fileEffects = "effects.json.gz"
 // runControls begins to capture changes, and finds out what single requests do.
 func (r *run) runControls(ctx context.Context) error {
 	r.openObserver(ctx)
-	r.controls.Thorough = r.handsOn // a relay may poll too seldom for the first look, and other scenarios would miss it too
+	r.controls.Thorough = r.handsOn // a short look can miss a relay, and later scenarios take these controls
 	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
 	r.controls.Prove(ctx, r.client)
 	r.controls.LearnRoutes(ctx, r.client, r.furtherRequests())

@@ -25,8 +25,8 @@ const (
 	leastSamples, ampleSamples = 1.1, 2.0
 )
 
-// spare is the smaller multiple for a slow service, which saves minutes. So it is once an earlier scenario has
-// had heavier load, or has failed.
+// spare chooses between those multiples. A slow service gets the smaller one, which saves minutes. So does a scenario
+// that follows another one, or a failure.
 func (r *run) spare() float64 {
 	if r.pace != (scenarios.Pace{}) || r.follows != nil || r.HasFailed {
 		return leastSamples

@@ -32,7 +32,7 @@ const (
 // errOnlySuspected ends a run whose route works again. The requests that have shown it would count as traffic.
 var errOnlySuspected = errors.New("new requests were refused only for a while")
 
-// refusals follows the first answers of keys until the first fault.
+// refusals follows the keys that have had no success, until the first fault.
 type refusals struct {
 	mu        sync.Mutex
 	succeeded map[string]bool

@@ -211,7 +211,7 @@ func (r *run) warmUp(ctx context.Context) error {
 	return nil
 }
 
-// checkStillServes ends a scenario one of whose routes does not work, as when earlier ones have used something up.
+// checkStillServes ends the scenario if a route does not work. Earlier scenarios may have used something up.
 func (r *run) checkStillServes(ctx context.Context) error {
 	for _, name := range r.Scenario.Routes() {
 		e, _ := r.Target.Endpoint(name)

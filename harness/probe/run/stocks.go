@@ -86,7 +86,7 @@ func (r *run) mostExecutions() float64 {
 	return 4 * keys
 }
 
-// freshControls lists them by route.
+// freshControls lists the controls under a new key, by route.
 func (r *run) freshControls() map[string][]effect.Window {
 	facts, byRoute := r.observer.Facts(), map[string][]effect.Window{}
 	for _, route := range facts.Routes {

@@ -89,7 +89,8 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the run has failed already" })
 		return nil
 	}
-	if r.handsOn = false; r.follows.hasData() { // a serial control would begin with other data
+	r.handsOn = false
+	if r.follows.hasData() { // a serial control would begin with other data
 		return errNeedsOwn
 	}
 	if err := r.giveBack(ctx, sofar, nil); err != nil { // a serial control takes its place
